@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
@@ -8,6 +9,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelRegions.Faults;
 import io.quorate.txn.model.TxnWorld;
@@ -122,6 +124,64 @@ class LockResolutionTest {
             Map<String, String> rows = Map.of("m20", "2", "m22", "2", "m24", "2");
             assertThat(start(cluster, 2, rows, _ -> false).isDone()).isTrue();
             assertThat(cluster.store().locks()).hasSize(70 - 4);
+        }
+    }
+
+    /// Its first locks name another primary than the one that it commits by, for it never heard that it got them.
+    @Test
+    void locksOfAStatementThatWasGivenUpDecideNothing() {
+        try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
+            cluster.start(
+                    4,
+                    _ ->
+                            request ->
+                                    switch (request) {
+                                        case RegionRequest.PessimisticLock lock
+                                                when !lock.primary().equals(PRIMARY) ->
+                                                Fate.ANSWER_LOST;
+                                        case RegionRequest.Commit commit
+                                                when !commit.keys().contains(PRIMARY) ->
+                                                Fate.LOST;
+                                        default -> Fate.ANSWERED;
+                                    },
+                    TxnFaults.NONE);
+            cluster.on(
+                    4,
+                    () -> {
+                        Transaction transaction = cluster.node(4).begin(TxnWorld.READ_COMMITTED);
+                        List<ByteSlice> givenUp = List.of(TxnWorld.key("b1"), TxnWorld.key("c1"));
+                        assertThatThrownBy(() -> transaction.lock(givenUp, WaitPolicy.WAIT))
+                                .hasMessageContaining("does not answer");
+                        transaction.lock(
+                                KEYS.stream().map(TxnWorld::key).toList(), WaitPolicy.WAIT);
+                        KEYS.forEach(key -> transaction.put(TxnWorld.key(key), TxnWorld.key("1")));
+                        return transaction.commit(Timestamp.MAX);
+                    });
+            cluster.world().runFor(Duration.ofSeconds(5));
+
+            cluster.put(2, Map.of("b1", "2"));
+            cluster.put(2, Map.of("c1", "2"));
+
+            assertThat(cluster.read(2, KEYS)).isEqualTo(AFTER);
+        }
+    }
+
+    @Test
+    void theRowLocksOfADeadTransactionGoTogether() {
+        try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
+            List<ByteSlice> keys = manyRows().keySet().stream().map(TxnWorld::key).toList();
+            cluster.on(
+                    4,
+                    () ->
+                            cluster.node(4)
+                                    .begin(TxnWorld.READ_COMMITTED)
+                                    .lock(keys, WaitPolicy.WAIT));
+            cluster.kill(4);
+            cluster.world().runFor(Duration.ofSeconds(60));
+
+            cluster.put(2, Map.of("m10", "2", "m70", "2"));
+
+            assertThat(cluster.store().locks()).hasSize(9);
         }
     }
 

@@ -18,6 +18,7 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.lock.DecidedCache.Decision;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class LockResolver {
 
     /// For so long after a commit its coordinator is taken to be settling the locks himself.
     private static final long COORDINATOR_MILLIS = 10_000;
+
+    /// Pessimistic locks of a dead transaction, at once.
+    private static final int GIVEN_BACK_MAX = 2_048;
 
     private final RegionCalls calls;
     private final TimestampOracle oracle;
@@ -95,7 +99,7 @@ public final class LockResolver {
                     reading && minCommit.isAfter(caller)
                             ? new Settlement.PassOver()
                             : new Settlement.Held();
-            case Asked.PessimisticLockGone() -> giveBack(met);
+            case Asked.PessimisticLockGone() -> giveBack(met, end);
             case Asked.Forgotten() -> new Settlement.Cleared();
             case Asked.Unreachable(String why) -> new Settlement.Unreachable(why);
         };
@@ -194,11 +198,16 @@ public final class LockResolver {
     /// A transaction whose primary is not prewritten yet draws its commit timestamp after that, so after
     /// this answer and after the caller's. A reader that waited for it instead might wait for someone
     /// who waits for the reader's own locks, and no detector would know.
+    ///
+    /// A pessimistic lock may be left of a statement that was given up, after which its transaction chose another
+    /// primary. That the one it names was rolled back says nothing of the transaction, then.
     private Asked judge(LockInfo met, TxnStatus status, Timestamp caller) {
         return switch (status) {
             case TxnStatus.Live(_, Timestamp minCommit) -> new Asked.Live(minCommit);
             case TxnStatus.Committed(Timestamp commit) ->
                     decide(met, new Decision.Committed(commit));
+            case TxnStatus.RolledBack() when met.kind() == LockKind.PESSIMISTIC ->
+                    new Asked.PessimisticLockGone();
             case TxnStatus.RolledBack() -> decide(met, new Decision.RolledBack());
             case TxnStatus.PessimisticLockGone() -> new Asked.PessimisticLockGone();
             case TxnStatus.Missing() -> new Asked.Live(new Timestamp(caller.value() + 1));
@@ -312,18 +321,43 @@ public final class LockResolver {
         }
     }
 
-    /// The primary's pessimistic lock ran out and left no record; this lock goes the same way.
-    private Settlement giveBack(LockInfo met) {
+    /// The primary's pessimistic lock is gone; so do those that name it, and leave no record.
+    private Settlement giveBack(LockInfo met, @Nullable ByteSlice end) {
         Check.that(
                 met.kind() == LockKind.PESSIMISTIC, "only pessimistic locks go without a record");
         Delivery delivery =
                 calls.deliver(
-                        List.of(met.key()),
+                        keysLockedAlike(met, end),
                         TIMEOUT_NANOS,
                         (header, batch) ->
                                 new RegionRequest.PessimisticRollback(
-                                        header, batch, met.start(), met.forUpdate()));
+                                        header, batch, met.start(), Timestamp.MAX));
         return cleared(delivery);
+    }
+
+    /// The key of a lock, and some behind it that its transaction locked under the same primary.
+    private List<ByteSlice> keysLockedAlike(LockInfo met, @Nullable ByteSlice end) {
+        List<ByteSlice> keys = new ArrayList<>(List.of(met.key()));
+        KeyRange wanted = new KeyRange(met.key().successor(), end);
+        if (wanted.isEmpty()) {
+            return keys;
+        }
+        KeyRange range = calls.firstRegion(wanted, false).range().intersect(wanted);
+        SendResult sent =
+                calls.send(
+                        range.start(),
+                        TIMEOUT_NANOS,
+                        header ->
+                                new RegionRequest.ScanLocks(
+                                        header, range, met.start(), GIVEN_BACK_MAX));
+        if (sent instanceof SendResult.Answered(Answer answer)) {
+            for (LockInfo lock : RegionCalls.as(RegionReply.Locks.class, answer).locks()) {
+                if (lock.start().equals(met.start()) && lock.primary().equals(met.primary())) {
+                    keys.add(lock.key());
+                }
+            }
+        }
+        return keys;
     }
 
     private Settlement cleared(Delivery delivery) {
