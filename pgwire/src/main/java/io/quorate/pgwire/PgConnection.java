@@ -178,7 +178,7 @@ final class PgConnection implements Client {
                 return;
             }
             try {
-                open = conversation.take(message);
+                open = session.attend(() -> conversation.take(message));
             } catch (QuorateException fatal) {
                 reply.error("FATAL", fatal);
                 io.send(reply.buffer());

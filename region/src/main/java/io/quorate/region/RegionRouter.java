@@ -1,6 +1,7 @@
 package io.quorate.region;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
@@ -58,6 +59,9 @@ public final class RegionRouter implements RegionClient {
     @Override
     public SendResult send(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        if (Cancellation.isWanted()) {
+            return new SendResult.Unavailable("it was cancelled");
+        }
         return new Sending(key, timeoutNanos, request).run();
     }
 
@@ -91,6 +95,7 @@ public final class RegionRouter implements RegionClient {
                 return found;
             }
         } while (retries.pause());
+        Cancellation.check();
         throw new QuorateException(
                         ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of key " + key)
                 .withHint("Check that most nodes are running and reach each other, then retry.");
@@ -163,7 +168,9 @@ public final class RegionRouter implements RegionClient {
                 case CallResult.NoAnswer<RegionReply> noAnswer -> {
                     mayHaveRun = true;
                     why = target + " did not answer: " + noAnswer.why();
-                    yield elsewhere(route, target, null);
+                    yield Cancellation.isWanted()
+                            ? new Next.TryLater()
+                            : elsewhere(route, target, null);
                 }
             };
         }

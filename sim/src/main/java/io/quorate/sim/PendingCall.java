@@ -1,15 +1,15 @@
 package io.quorate.sim;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network.CallResult;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import io.quorate.common.env.Promise;
 
 /// A call somebody waits for. The first outcome counts; what comes after the caller's patience ended
 /// is ignored.
 final class PendingCall<R> {
     private final SimPort caller;
-    private final Thread waiting = Thread.currentThread();
-    private @Nullable CallResult<R> result;
+    private final Promise<CallResult<R>> result = new Promise<>();
+    private final Cancellation handling = new Cancellation();
 
     PendingCall(SimPort caller) {
         this.caller = caller;
@@ -19,26 +19,24 @@ final class PendingCall<R> {
         return caller;
     }
 
-    @Nullable CallResult<R> result() {
+    Promise<CallResult<R>> result() {
         return result;
     }
 
+    /// Ends the work of its handler.
+    Cancellation handling() {
+        return handling;
+    }
+
     void answered(R reply) {
-        settle(new CallResult.Answered<>(reply));
+        result.complete(new CallResult.Answered<>(reply));
     }
 
     void notSent(String why) {
-        settle(new CallResult.NotSent<>(why));
+        result.complete(new CallResult.NotSent<>(why));
     }
 
     void noAnswer(String why) {
-        settle(new CallResult.NoAnswer<>(why));
-    }
-
-    private void settle(CallResult<R> outcome) {
-        if (result == null) {
-            result = outcome;
-            LockSupport.unpark(waiting);
-        }
+        result.complete(new CallResult.NoAnswer<>(why));
     }
 }

@@ -115,6 +115,21 @@ public final class SimNetwork {
         later(from, to, () -> deliverRequest(to, service, received, call));
     }
 
+    /// Tells the handler of a call that nobody waits for it any more.
+    void giveUp(NodeId to, PendingCall<?> call) {
+        NodeId from = call.caller().node();
+        if (!lost(from, to)) {
+            later(
+                    from,
+                    to,
+                    () -> {
+                        if (arrives(from, to, "given-up")) {
+                            call.handling().cancel("the caller gave up");
+                        }
+                    });
+        }
+    }
+
     <Q, R> void reply(NodeId from, Network.Service<Q, R> service, R reply, PendingCall<R> call) {
         NodeId to = call.caller().node();
         if (!lost(from, to)) {

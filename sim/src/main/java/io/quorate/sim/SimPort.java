@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import java.util.ArrayDeque;
@@ -64,20 +65,15 @@ final class SimPort implements Network {
     public <Q, R> CallResult<R> call(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         PendingCall<R> call = new PendingCall<>(this);
-        long deadline = env.clock().nanos() + timeoutNanos;
         network.request(to, service, request, call);
-        while (true) {
-            CallResult<R> result = call.result();
-            if (result != null) {
-                return result;
-            }
-            long left = deadline - env.clock().nanos();
-            if (left <= 0) {
-                call.noAnswer("no answer from " + to + " in time");
-            } else {
-                env.tasks().parkNanos(left);
-            }
+        CallResult<R> result = call.result().await(env, timeoutNanos);
+        if (result != null) {
+            return result;
         }
+        if (Cancellation.isWanted()) {
+            network.giveUp(to, call);
+        }
+        return new CallResult.NoAnswer<>("no answer from " + to + " in time");
     }
 
     @Override
@@ -97,7 +93,8 @@ final class SimPort implements Network {
                 .start(
                         service.name(),
                         () -> {
-                            R reply = handler.handle(from, request);
+                            R reply =
+                                    call.handling().call(env, () -> handler.handle(from, request));
                             unanswered.remove(call);
                             network.reply(node(), service, reply, call);
                         });

@@ -1,5 +1,6 @@
 package io.quorate.tso;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
@@ -60,6 +61,7 @@ final class OracleChannel {
                     return answer;
                 }
             }
+            Cancellation.check();
             if (env.clock().nanos() >= deadline) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
@@ -68,7 +70,7 @@ final class OracleChannel {
                         .withHint("A majority of the nodes must be up and connected.");
             }
             if (hint == null || attempt % 2 == 1) {
-                env.tasks().sleepNanos(backoffNanos / 2 + jitter(backoffNanos / 2));
+                Cancellation.sleep(env, backoffNanos / 2 + jitter(backoffNanos / 2));
                 backoffNanos = Math.min(BACKOFF_MAX_NANOS, backoffNanos * 2);
             }
         }

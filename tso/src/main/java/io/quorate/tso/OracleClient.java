@@ -1,6 +1,8 @@
 package io.quorate.tso;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -15,18 +17,22 @@ final class OracleClient implements TimestampOracle {
     private static final int STEP = 2;
 
     private final OracleChannel channel;
-    private final SharedRounds<Drawn> rounds = new SharedRounds<>(CALLERS_MAX, this::draw);
+    private final SharedRounds<Drawn> rounds;
 
     /// The last value this node was given. Written by one round at a time.
     private volatile long last;
 
-    OracleClient(OracleChannel channel) {
+    OracleClient(Env env, OracleChannel channel) {
+        this.rounds = new SharedRounds<>(env, CALLERS_MAX, this::draw);
         this.channel = channel;
     }
 
     @Override
     public Timestamp next() {
         SharedRounds.Share<Drawn> share = rounds.join();
+        if (share == null) {
+            throw Cancellation.error();
+        }
         return switch (share.result()) {
             case Drawn.Range(long first) -> new Timestamp(first + (long) STEP * share.position());
             case Drawn.Failed(QuorateException error) ->

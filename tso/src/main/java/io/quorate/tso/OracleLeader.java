@@ -48,7 +48,7 @@ final class OracleLeader {
     OracleLeader(Env env, OracleReplica replica) {
         this.env = env;
         this.replica = replica;
-        this.confirmations = new SharedRounds<>(CALLERS_MAX, _ -> confirmNow());
+        this.confirmations = new SharedRounds<>(env, CALLERS_MAX, _ -> confirmNow());
         this.timestampsCounter = env.metrics().counter("quorate_tso_timestamps_total");
     }
 
@@ -79,7 +79,7 @@ final class OracleLeader {
 
     private TsoReply timestamps(int count) {
         if (replica.term().term() == LeaderTerm.NOT_LEADING
-                || !(replica.group().isReadable() || confirmations.join().result())) {
+                || !(replica.group().isReadable() || isConfirmed())) {
             return notLeader();
         }
         long deadline = env.clock().nanos() + PATIENCE_NANOS;
@@ -105,6 +105,11 @@ final class OracleLeader {
                 }
             }
         }
+    }
+
+    private boolean isConfirmed() {
+        SharedRounds.Share<Boolean> share = confirmations.join();
+        return share != null && share.result();
     }
 
     private boolean confirmNow() {

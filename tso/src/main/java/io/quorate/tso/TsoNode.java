@@ -27,7 +27,7 @@ public final class TsoNode {
         OracleLeader leader = new OracleLeader(env, replica);
         env.network().serve(TsoService.service(), (_, request) -> leader.handle(request));
         channel = new OracleChannel(env, replica, leader, nodes);
-        oracle = new OracleClient(channel);
+        oracle = new OracleClient(env, channel);
         meta = new MetaClient(env.node(), nodes, channel);
     }
 

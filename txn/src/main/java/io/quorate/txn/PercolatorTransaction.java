@@ -2,6 +2,7 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -9,7 +10,6 @@ import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Interruption;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
@@ -26,7 +26,6 @@ import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockRequest;
 import io.quorate.txn.lock.LockTable;
-import io.quorate.txn.lock.Patience;
 import io.quorate.txn.read.ProgramPieces;
 import io.quorate.txn.read.SnapshotCursor;
 import io.quorate.txn.read.SnapshotReader;
@@ -60,7 +59,7 @@ final class PercolatorTransaction implements Transaction {
 
     private final Services services;
     private final TransactionOptions options;
-    private final Patience patience;
+
     private final boolean pessimistic;
 
     /// What the running statement inserted and [#endStatement] will lock: [#ABSENT] where the key must not
@@ -83,20 +82,17 @@ final class PercolatorTransaction implements Transaction {
 
     private boolean ended;
 
-    PercolatorTransaction(
-            Services services, TransactionOptions options, Interruption interruption) {
+    PercolatorTransaction(Services services, TransactionOptions options) {
         this.services = services;
         this.options = options;
         this.buffer = new MutationBuffer(services.memory());
-        this.patience = new Patience(options.lockTimeoutMillis(), interruption);
+
         this.pessimistic = options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
     }
 
     /// One that reads at a given timestamp; it draws none, and nobody waits for its end.
-    static PercolatorTransaction at(
-            Timestamp snapshot, Services services, Interruption interruption) {
-        PercolatorTransaction reading =
-                new PercolatorTransaction(services, READ_ONLY, interruption);
+    static PercolatorTransaction at(Timestamp snapshot, Services services) {
+        PercolatorTransaction reading = new PercolatorTransaction(services, READ_ONLY);
         reading.read = snapshot;
         return reading;
     }
@@ -210,8 +206,7 @@ final class PercolatorTransaction implements Transaction {
         checkRunning();
         return ranges.stream().anyMatch(buffer::hasWritesIn)
                 ? null
-                : new ProgramPieces(
-                        services.env(), reader(), patience.interruption(), ranges, program);
+                : new ProgramPieces(services.env(), reader(), ranges, program);
     }
 
     private SnapshotReader reader() {
@@ -309,7 +304,7 @@ final class PercolatorTransaction implements Transaction {
                         newest,
                         options.isolation() == Isolation.READ_COMMITTED,
                         wait,
-                        patience,
+                        options.lockTimeoutMillis(),
                         () -> running.millis() + KeepAlive.FIRST_TTL_MILLIS,
                         duplicate);
         try {
@@ -462,10 +457,18 @@ final class PercolatorTransaction implements Transaction {
             rollback();
             return start;
         }
+        CommitPlan plan;
+        CommitOutcome outcome;
+        try {
+            plan = plan(limit);
+            outcome = services.committer().commit(plan);
+        } catch (QuorateException unsent) {
+            rollback();
+            throw unsent;
+        }
         ended = true;
         try {
-            CommitPlan plan = plan(limit);
-            return switch (services.committer().commit(plan)) {
+            return switch (outcome) {
                 case CommitOutcome.Committed(Timestamp commit) -> commit;
                 case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason);
                 case CommitOutcome.Unknown(String why) -> throw unknown(plan, why);
@@ -483,7 +486,10 @@ final class PercolatorTransaction implements Transaction {
             buffer.release();
             if (age != null) {
                 // All of them, whatever they were raised to.
-                services.committer().giveBackLocks(age.start(), Timestamp.MAX, locks.all());
+                services.committer().giveBackLocks(age.start(), Timestamp.MAX, locks.held());
+                if (!locks.perhaps().isEmpty()) {
+                    services.committer().giveBackLocks(age.start(), Timestamp.MAX, locks.perhaps());
+                }
                 services.running().ended(age.start());
             }
         }
@@ -507,7 +513,7 @@ final class PercolatorTransaction implements Transaction {
                 commitAfter(),
                 !locks.isEmpty(),
                 limit,
-                patience,
+                options.lockTimeoutMillis(),
                 running::millis);
     }
 
@@ -535,6 +541,7 @@ final class PercolatorTransaction implements Transaction {
                     rerun && error.code() == ErrorCode.DEADLOCK_DETECTED
                             ? Conflicts.rolledBack(error.message(), true)
                             : error;
+            case AbortReason.Unreachable _ when Cancellation.isWanted() -> Cancellation.error();
             case AbortReason.Unreachable(String why) ->
                     Conflicts.rolledBack("a region did not answer (" + why + ")", false);
         };

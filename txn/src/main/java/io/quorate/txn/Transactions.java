@@ -18,7 +18,6 @@ import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
-import io.quorate.txn.api.Interruption;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
@@ -94,13 +93,13 @@ public final class Transactions implements TransactionManager {
     }
 
     @Override
-    public Transaction begin(TransactionOptions options, Interruption interruption) {
-        return new PercolatorTransaction(services, options, interruption);
+    public Transaction begin(TransactionOptions options) {
+        return new PercolatorTransaction(services, options);
     }
 
     @Override
-    public Transaction readAt(Timestamp snapshot, Interruption interruption) {
-        return PercolatorTransaction.at(snapshot, services, interruption);
+    public Transaction readAt(Timestamp snapshot) {
+        return PercolatorTransaction.at(snapshot, services);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
@@ -41,6 +42,7 @@ final class WriteSet {
         SortedSet<ByteSlice> onlyLocked = new TreeSet<>();
         for (List<ByteSlice> keys : List.of(locks.held(), noted.keys())) {
             for (ByteSlice key : keys) {
+                Cancellation.step();
                 if (!buffer.has(key)) {
                     onlyLocked.add(key);
                 }

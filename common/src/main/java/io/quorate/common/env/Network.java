@@ -29,7 +29,8 @@ public interface Network {
     /// mailbox. Only once per topic.
     <M> void listen(Topic<M> topic, Receiver<M> receiver);
 
-    /// Calls another node, or this one, and waits at most `timeoutNanos`.
+    /// Calls another node, or this one, and waits at most `timeoutNanos`. Where the caller's work is
+    /// [cancelled][Cancellation] the wait ends, and the handler's work is cancelled too, if word gets there.
     <Q, R> CallResult<R> call(NodeId to, Service<Q, R> service, Q request, long timeoutNanos);
 
     /// Sends a message and forgets it. Never blocks.

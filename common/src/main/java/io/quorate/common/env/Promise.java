@@ -50,7 +50,7 @@ public final class Promise<T> {
         return value != null;
     }
 
-    /// Waits at most `timeoutNanos`; null if the time passed first.
+    /// Waits at most `timeoutNanos`; null if the time passed first, or the caller's work was [cancelled][Cancellation].
     public @Nullable T await(Env env, long timeoutNanos) {
         T now = value;
         if (now != null) {
@@ -58,6 +58,7 @@ public final class Promise<T> {
         }
         long deadline = env.clock().nanos() + timeoutNanos;
         enlist();
+        Cancellation.beginWait();
         try {
             while (true) {
                 now = value;
@@ -65,17 +66,32 @@ public final class Promise<T> {
                     return now;
                 }
                 long left = deadline - env.clock().nanos();
-                if (left <= 0) {
+                if (left <= 0 || Cancellation.isWanted()) {
                     return null;
                 }
                 env.tasks().parkNanos(left);
             }
         } finally {
+            Cancellation.endWait();
             delist();
         }
     }
 
-    /// Waits without end.
+    /// Waits without a limit; null if the caller's work was [cancelled][Cancellation] first.
+    public @Nullable T awaitUnlessCancelled() {
+        if (value == null) {
+            enlist();
+            Cancellation.beginWait();
+            while (value == null && !Cancellation.isWanted()) {
+                park();
+            }
+            Cancellation.endWait();
+            delist();
+        }
+        return value;
+    }
+
+    /// Waits without end, whatever is cancelled.
     public T await() {
         enlist();
         try {
@@ -84,10 +100,7 @@ public final class Promise<T> {
                 if (now != null) {
                     return now;
                 }
-                LockSupport.park(this);
-                Check.that(
-                        !Thread.currentThread().isInterrupted(),
-                        "a waiting thread is never interrupted");
+                park();
             }
         } finally {
             delist();
@@ -111,7 +124,14 @@ public final class Promise<T> {
         listener.accept(now);
     }
 
-    private void enlist() {
+    private void park() {
+        LockSupport.park(this);
+        Check.that(
+                !Thread.currentThread().isInterrupted(), "a waiting thread is never interrupted");
+    }
+
+    /// From now until [#delist], the value unparks the calling thread.
+    void enlist() {
         lock.lock();
         try {
             if (value == null) {
@@ -122,7 +142,7 @@ public final class Promise<T> {
         }
     }
 
-    private void delist() {
+    void delist() {
         lock.lock();
         try {
             waiters.remove(Thread.currentThread());

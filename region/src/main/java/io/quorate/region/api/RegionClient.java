@@ -10,6 +10,8 @@ public interface RegionClient {
     /// answered. `request` makes the request for the header it is given, and may be called several
     /// times; it must name keys of one region, given by [#regionOf], or cope with KeyNotInRegion.
     ///
+    /// A [cancel][io.quorate.common.env.Cancellation] of the caller's work ends it as the end of its time does.
+    ///
     /// Throws a [io.quorate.common.error.QuorateException] (53100) where a prewrite or a pessimistic
     /// lock was not taken because the leader's disk is full.
     SendResult send(

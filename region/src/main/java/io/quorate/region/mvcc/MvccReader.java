@@ -2,6 +2,7 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
@@ -58,7 +59,9 @@ public final class MvccReader implements AutoCloseable {
         expectedAt = 0;
     }
 
+    /// Each key of a request is asked for here, so this is where one of thousands of keys is cancelled.
     public @Nullable LockRecord lock(ByteSlice key) {
+        Cancellation.step();
         boolean isExpected = expectedAt < expected.size() && expected.get(expectedAt).equals(key);
         ByteSlice bytes =
                 isExpected ? expectedLocks.get(expectedAt++) : snapshot.get(Family.LOCK, key);

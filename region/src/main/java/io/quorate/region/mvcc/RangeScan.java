@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
@@ -276,6 +277,7 @@ public final class RangeScan implements AutoCloseable {
                     return lock.info(locks.key());
                 }
                 passed.accept(locks.key());
+                Cancellation.step();
             }
         }
         return null;
@@ -329,6 +331,7 @@ public final class RangeScan implements AutoCloseable {
     }
 
     private void leaveKey(ByteSlice prefix) {
+        Cancellation.step();
         for (int steps = 0; steps < STEPS_MAX; steps++) {
             if (!MvccReader.standsOn(writes, prefix)) {
                 break;

@@ -1,5 +1,6 @@
 package io.quorate.region.replica;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 
 /// When to give up, by the node's own clock.
@@ -8,8 +9,8 @@ public record Deadline(Env env, long atNanos) {
         return new Deadline(env, env.clock().nanos() + nanos);
     }
 
-    /// Zero once it passed.
+    /// Zero once it passed, or the work was cancelled.
     public long leftNanos() {
-        return Math.max(0, atNanos - env.clock().nanos());
+        return Cancellation.isWanted() ? 0 : Math.max(0, atNanos - env.clock().nanos());
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionError;
@@ -46,24 +47,31 @@ final class LockWaiting {
             return pipeline.run(request.header(), command, deadline);
         }
         ByteSlice wokenFor = null;
-        while (true) {
-            Deadline deadline = Deadline.in(context.env(), tryNanos);
-            switch (pipeline.tryOnce(request.header(), command, deadline, request.start())) {
-                case WritePipeline.Try.Replied replied -> {
-                    passOn(wokenFor, replied.reply());
-                    return replied.reply();
-                }
-                case WritePipeline.Try.MustWait mustWait -> {
-                    ByteSlice key = mustWait.waiter().key();
-                    if (wokenFor != null && !wokenFor.equals(key)) {
-                        wakeNextSoon(wokenFor);
+        try {
+            while (true) {
+                Deadline deadline = Deadline.in(context.env(), tryNanos);
+                switch (pipeline.tryOnce(request.header(), command, deadline, request.start())) {
+                    case WritePipeline.Try.Replied replied -> {
+                        passOn(wokenFor, replied.reply());
+                        return replied.reply();
                     }
-                    RegionReply ended = await(mustWait, request);
-                    if (ended != null) {
-                        return ended;
+                    case WritePipeline.Try.MustWait mustWait -> {
+                        ByteSlice key = mustWait.waiter().key();
+                        if (wokenFor != null && !wokenFor.equals(key)) {
+                            wakeNextSoon(wokenFor);
+                        }
+                        RegionReply ended = await(mustWait, request);
+                        if (ended != null) {
+                            return ended;
+                        }
+                        wokenFor = key;
                     }
-                    wokenFor = key;
                 }
+            }
+        } finally {
+            // Who is cancelled just when his turn came must not keep it from the next.
+            if (wokenFor != null && Cancellation.isWanted()) {
+                wakeNextSoon(wokenFor);
             }
         }
     }

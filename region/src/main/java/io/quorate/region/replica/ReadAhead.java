@@ -1,8 +1,11 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.region.api.EngineSnapshot;
@@ -54,7 +57,13 @@ final class ReadAhead {
         try {
             Promise<ReadResult> leader = group.readIndexAnywhere();
             if (leader.await(context.env(), LEADER_NANOS) == null) {
-                run(request, view, leader);
+                Cancellation elected = new Cancellation();
+                leader.whenDone(_ -> elected.cancel("the region has a leader"));
+                elected.run(context.env(), () -> run(request, view));
+            }
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.QUERY_CANCELED) {
+                throw error;
             }
         } finally {
             isRunning.set(false);
@@ -62,9 +71,9 @@ final class ReadAhead {
     }
 
     /// Until the end of the region, or until somebody leads it.
-    private void run(RegionRequest.RunProgram request, ReadView view, Promise<ReadResult> leader) {
+    private void run(RegionRequest.RunProgram request, ReadView view) {
         KeyRange rest = request.range();
-        while (!rest.isEmpty() && !leader.isDone()) {
+        while (!rest.isEmpty() && !Cancellation.isWanted()) {
             WorkingTime time = new WorkingTime(context.env());
             RowPrograms.Run run = context.programs().start(request.program());
             try (KnownRows.Look look = machine.known().look();

@@ -2,8 +2,10 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
@@ -158,6 +160,18 @@ public final class RegionReplica {
         if (open == null) {
             return new RegionError.ServerBusy("the region is being opened or closed");
         }
+        try {
+            return answer(open, request, timeoutNanos);
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.QUERY_CANCELED) {
+                throw error;
+            }
+            // It is thrown where keys are read: never once a command is proposed.
+            return new RegionError.ServerBusy(error.message());
+        }
+    }
+
+    private RegionReply answer(Opened open, RegionRequest request, long timeoutNanos) {
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
         return switch (request) {
             case RegionRequest.Get get -> open.reads.get(get, deadline);
@@ -219,6 +233,9 @@ public final class RegionReplica {
             return new RegionError.KeyNotInRegion(descriptor);
         }
         open.writes.storeLocks(deadline);
+        if (Cancellation.isWanted()) {
+            return new RegionError.ServerBusy("it was cancelled before all locks were stored");
+        }
         return propose(
                 open,
                 split.header(),

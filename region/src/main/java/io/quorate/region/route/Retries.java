@@ -1,5 +1,6 @@
 package io.quorate.region.route;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 
 /// The pauses of one request: short at first, doubling, each cut to a random part so that clients do
@@ -23,8 +24,9 @@ public final class Retries {
         return env.clock().nanos() - beginNanos;
     }
 
+    /// None for work that was cancelled.
     public long leftNanos() {
-        return Math.max(0, deadlineNanos - env.clock().nanos());
+        return Cancellation.isWanted() ? 0 : Math.max(0, deadlineNanos - env.clock().nanos());
     }
 
     /// False, at once, if the time is up.
@@ -36,7 +38,7 @@ public final class Retries {
         long half = nextNanos / 2;
         long nanos = half + env.random().nextInt((int) half + 1);
         nextNanos = Math.min(nextNanos * 2, MOST_NANOS);
-        env.tasks().sleepNanos(Math.min(nanos, left));
+        Cancellation.sleep(env, Math.min(nanos, left));
         return leftNanos() > 0;
     }
 }

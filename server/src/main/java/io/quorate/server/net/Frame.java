@@ -21,7 +21,17 @@ sealed interface Frame {
     /// The call got no answer, and will not.
     record Failed(long id, String why, boolean ran) implements Frame {}
 
-    record Message(String topic, ByteSlice message) implements Frame {}
+    record Message(String topic, ByteSlice message) implements Frame {
+        /// The topic of the word that nobody waits for a call any more. Nodes pass over topics that they do not know,
+        /// as they do not over kinds of frames.
+        static final String GIVEN_UP = "call-given-up";
+
+        static Message givenUp(long callId) {
+            ByteWriter out = new ByteWriter();
+            out.putVarLong(callId);
+            return new Message(GIVEN_UP, out.intoSlice());
+        }
+    }
 
     /// The bytes that follow those of [#head].
     default ByteSlice body() {

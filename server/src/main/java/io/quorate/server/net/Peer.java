@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
@@ -59,6 +60,9 @@ final class Peer {
         FrameHandler.send(channel, new Frame.Call(callId, service, request));
         CallResult<ByteSlice> result = answer.await(env, timeoutNanos);
         connected.open().remove(callId);
+        if (result == null && Cancellation.isWanted()) {
+            FrameHandler.send(channel, Frame.Message.givenUp(callId));
+        }
         return result == null
                 ? new CallResult.NoAnswer<>("no answer from " + id + " in time")
                 : result;

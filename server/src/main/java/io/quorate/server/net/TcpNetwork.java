@@ -21,6 +21,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
@@ -211,6 +212,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
     /// A connection that another node opened.
     private final class Incoming extends FrameHandler {
+        /// Of the calls that are being answered, by their numbers.
+        private final Map<Long, Cancellation> answering = new ConcurrentHashMap<>();
+
         private @Nullable NodeId from;
 
         @Override
@@ -222,6 +226,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
             }
             switch (frame) {
                 case Frame.Call call -> answer(channel, sender, call);
+                case Frame.Message(String topic, ByteSlice callId)
+                        when topic.equals(Frame.Message.GIVEN_UP) ->
+                        giveUp(new ByteReader(callId).getVarLong());
                 case Frame.Message message -> take(sender, message);
                 case Frame.Hello _, Frame.Reply _, Frame.Failed _ ->
                         throw new CorruptBytes("a caller sends calls and messages only");
@@ -249,24 +256,33 @@ public final class TcpNetwork implements Network, AutoCloseable {
                         new Frame.Failed(call.id(), "does not serve " + call.service(), false));
                 return;
             }
+            Cancellation cancellation = new Cancellation();
+            answering.put(call.id(), cancellation);
             env().tasks()
                     .start(
                             "rpc-" + call.service(),
                             () -> {
-                                Frame reply;
-                                try {
-                                    reply =
-                                            new Frame.Reply(
-                                                    call.id(),
-                                                    target.answer(sender, call.request()));
-                                } catch (RuntimeException failure) {
-                                    log.error("handler failed service={}", call.service(), failure);
-                                    reply =
-                                            new Frame.Failed(
-                                                    call.id(), String.valueOf(failure), true);
-                                }
+                                Frame reply =
+                                        cancellation.call(env(), () -> reply(target, sender, call));
+                                answering.remove(call.id());
                                 FrameHandler.send(channel, reply);
                             });
+        }
+
+        private static Frame reply(Served<?, ?> target, NodeId sender, Frame.Call call) {
+            try {
+                return new Frame.Reply(call.id(), target.answer(sender, call.request()));
+            } catch (RuntimeException failure) {
+                log.error("handler failed service={}", call.service(), failure);
+                return new Frame.Failed(call.id(), String.valueOf(failure), true);
+            }
+        }
+
+        private void giveUp(long callId) {
+            Cancellation cancellation = answering.get(callId);
+            if (cancellation != null) {
+                cancellation.cancel("the caller gave up");
+            }
         }
 
         private void take(NodeId sender, Frame.Message message) {

@@ -2,10 +2,12 @@ package io.quorate.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ final class TcpNetworkTest {
     private static final long PATIENCE_NANOS = 20_000_000_000L;
 
     private final List<TcpNetwork> networks = new ArrayList<>();
+    private final List<Env> envs = new ArrayList<>();
 
     @TempDir private Path directory;
 
@@ -73,6 +76,27 @@ final class TcpNetworkTest {
         tested.countDown();
     }
 
+    @Test
+    void aCancelEndsTheCallAndItsHandler() {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
+        Env env = envs.getFirst();
+        Cancellation cancellation = new Cancellation();
+        Promise<Boolean> handlerWasCancelled = new Promise<>();
+        called.serve(
+                Echo.SERVICE,
+                (_, request) -> {
+                    cancellation.cancel("enough");
+                    Cancellation.sleep(env, PATIENCE_NANOS);
+                    handlerWasCancelled.complete(Cancellation.isWanted());
+                    return request;
+                });
+
+        assertThat(cancellation.call(env, () -> call(caller)))
+                .isInstanceOf(CallResult.NoAnswer.class);
+        assertThat(handlerWasCancelled.await()).isTrue();
+    }
+
     private static void awaitQuietly(CountDownLatch latch) {
         try {
             latch.await();
@@ -106,6 +130,7 @@ final class TcpNetworkTest {
                         });
         network.attach(env);
         networks.add(network);
+        envs.add(env);
         return network;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.activity;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
@@ -93,6 +94,9 @@ public final class ClusterSessions {
     }
 
     private CallResult<SessionWire.Reply> ask(NodeId node, SessionWire.Request request) {
-        return env.network().call(node, SessionWire.SERVICE, request, CALL_NANOS);
+        CallResult<SessionWire.Reply> result =
+                env.network().call(node, SessionWire.SERVICE, request, CALL_NANOS);
+        Cancellation.check();
+        return result;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.sql.api;
 import io.quorate.common.bytes.ByteSlice;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One connection's conversation. Used by one thread at a time, save [#cancel].
@@ -55,7 +56,11 @@ public interface Session extends AutoCloseable {
 
     TransactionStatus transactionStatus();
 
-    /// Ends whatever statement runs now with QUERY_CANCELED. From any thread; does nothing when idle.
+    /// Carries out what a client asks for at once, by calls of this session and its portals. Only in here do [#cancel]
+    /// and `statement_timeout` end anything.
+    <T> T attend(Supplier<T> request);
+
+    /// Ends what is [attended to][#attend] with QUERY_CANCELED. From any thread; does nothing when idle.
     void cancel();
 
     /// As [#cancel], for this statement and all that may still come: nobody waits for them any more.

@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
@@ -27,12 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class Backfill {
     private static final int ROWS_PER_PAGE = 1_000;
 
-    private final SchemaManager manager;
     private final SchemaTransaction changes;
 
     /// Reads with the transaction of `changes`, which sees the rows of its own writing, too.
-    Backfill(SchemaManager manager, SchemaTransaction changes) {
-        this.manager = manager;
+    Backfill(SchemaTransaction changes) {
+
         this.changes = changes;
     }
 
@@ -108,6 +108,7 @@ final class Backfill {
         try (Transaction.RowCursor cursor =
                 changes.transaction().scan(range, false, ROWS_PER_PAGE)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                Cancellation.step();
                 writer.write(target, entries, row.key(), rows.decode(row.key(), row.value()));
             }
         }
@@ -116,7 +117,7 @@ final class Backfill {
 
     /// A transaction that keeps its snapshot would not see what others commit, be it on its behalf.
     private RowTarget target() {
-        return changes.keepsSnapshot() ? RowTarget.in(changes.transaction()) : new Pieces(manager);
+        return changes.keepsSnapshot() ? RowTarget.in(changes.transaction()) : changes.newPieces();
     }
 
     private static void insert(

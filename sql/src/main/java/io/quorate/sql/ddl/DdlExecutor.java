@@ -60,11 +60,11 @@ public final class DdlExecutor {
         this.manager = manager;
         this.meta = meta;
         views = new Views(meta);
-        materialized = new MaterializedViews(manager, meta);
+        materialized = new MaterializedViews(meta);
         types = new UserTypes(meta);
         partitions = new PartitionChanges(meta);
-        TableRewrites rewrites = new TableRewrites(manager, meta);
-        indexes = new IndexChanges(manager, meta, rewrites);
+        TableRewrites rewrites = new TableRewrites(meta);
+        indexes = new IndexChanges(meta, rewrites);
         tables =
                 new TableChanges(
                         meta,

@@ -112,9 +112,6 @@ public interface DdlSession {
     /// How values are shown now.
     SessionFormat format();
 
-    /// Throws 57014 where the statement was cancelled.
-    void checkCancelled();
-
     default void notice(String sqlState, String message) {
         notice(sqlState, message, null);
     }

@@ -22,13 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// CREATE INDEX, and the indexes behind ADD PRIMARY KEY and ADD UNIQUE. What is built for a table with rows
 /// lies under a number of its own.
 final class IndexChanges {
-    private final SchemaManager manager;
     private final ClusterMeta meta;
     private final TableRewrites rewrites;
 
-    IndexChanges(SchemaManager manager, ClusterMeta meta, TableRewrites rewrites) {
+    IndexChanges(ClusterMeta meta, TableRewrites rewrites) {
         this.rewrites = rewrites;
-        this.manager = manager;
         this.meta = meta;
     }
 
@@ -199,7 +197,7 @@ final class IndexChanges {
             TableDescriptor table,
             IndexDescriptor index,
             DdlSession session) {
-        new Backfill(manager, changes).index(table, index, session.hiddenColumns(table));
+        new Backfill(changes).index(table, index, session.hiddenColumns(table));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.add(index);
         changes.put(table.withSecondary(secondary));

@@ -17,17 +17,15 @@ import java.util.Arrays;
 /// nobody reads yet, and those who read it see the old answer until the change commits, CONCURRENTLY or
 /// not.
 final class MaterializedViews {
-    private final SchemaManager manager;
     private final ClusterMeta meta;
 
-    MaterializedViews(SchemaManager manager, ClusterMeta meta) {
-        this.manager = manager;
+    MaterializedViews(ClusterMeta meta) {
         this.meta = meta;
     }
 
     /// Writes the answer of a query into a table that nobody knows yet; returns the number of rows.
     long fill(TableDescriptor table, Execution rows, DdlSession session) {
-        return new Backfill(manager, session.changes())
+        return new Backfill(session.changes())
                 .load(table, rows, session.hiddenColumns(table), session::nextHiddenRow);
     }
 

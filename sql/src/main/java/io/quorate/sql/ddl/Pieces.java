@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
@@ -57,36 +58,46 @@ final class Pieces implements RowTarget {
         }
     }
 
+    /// Lets go of what a load that failed has left.
+    void drop() {
+        if (piece != null) {
+            piece.rollback();
+            piece = null;
+        }
+    }
+
     private void commit() {
         Transaction full = piece;
-        piece = null;
         if (full == null) {
             return;
         }
         if (underWay.size() == UNDER_WAY_MAX) {
             awaitFirst();
         }
+        piece = null;
         Promise<Ended> end = new Promise<>();
         underWay.add(end);
         manager.env()
                 .tasks()
                 .start(
                         "commit-piece",
-                        () -> {
-                            QuorateException failure = null;
-                            try {
-                                full.commit(Timestamp.MAX);
-                            } catch (QuorateException refused) {
-                                failure = refused;
-                            } finally {
-                                end.complete(new Ended(failure));
-                            }
-                        });
+                        Cancellation.shared(
+                                manager.env(),
+                                () -> {
+                                    QuorateException failure = null;
+                                    try {
+                                        full.commit(Timestamp.MAX);
+                                    } catch (QuorateException refused) {
+                                        failure = refused;
+                                    } finally {
+                                        end.complete(new Ended(failure));
+                                    }
+                                }));
     }
 
     private void awaitFirst() {
         Promise<Ended> first = Check.present(underWay.pollFirst(), "a piece is under way");
-        QuorateException failure = first.await().failure();
+        QuorateException failure = Cancellation.await(first).failure();
         if (failure != null) {
             throw failure;
         }

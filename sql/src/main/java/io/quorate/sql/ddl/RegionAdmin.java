@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
@@ -88,8 +89,8 @@ final class RegionAdmin {
         left.forEach(this::ask);
         left.removeIf(this::isDone);
         while (!left.isEmpty() && env.clock().nanos() - beginNanos < MOVE_NANOS) {
-            session.checkCancelled();
-            env.tasks().sleepNanos(PAUSE_NANOS);
+            Cancellation.check();
+            Cancellation.sleep(env, PAUSE_NANOS);
             left.forEach(this::ask);
             left.removeIf(this::isDone);
         }
@@ -142,6 +143,7 @@ final class RegionAdmin {
     }
 
     private static void expectAnswer(SendResult result) {
+        Cancellation.check();
         switch (result) {
             case SendResult.Answered _ -> {
                 // Done.

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
@@ -17,7 +18,6 @@ import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.ClusterMeta.SchemaLease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
-import io.quorate.txn.api.Interruption;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
@@ -168,6 +168,7 @@ public final class SchemaManager {
                         }
                     }
                 });
+        Cancellation.check();
     }
 
     /// Lets every node write again, where a change was given up or its node died. Waits for the lock on
@@ -182,6 +183,8 @@ public final class SchemaManager {
                             change.put(table);
                         }
                     }
+                    // Whoever did it first may not have told this node yet.
+                    learn(change.open().version());
                 });
     }
 
@@ -231,13 +234,14 @@ public final class SchemaManager {
                                 "schema change waits for transactions on " + old)
                         .withHint("End the transactions that use the old schema, then try again.");
             }
-            env.tasks().sleepNanos(POLL_NANOS);
+            Cancellation.sleep(env, POLL_NANOS);
+            Cancellation.check();
             old = meta.raiseMinimumSchemaVersion(version);
         }
     }
 
     /// Tells every node, this one included, of a schema that was just committed here. Returns when all
-    /// of them work with it that answer in time.
+    /// of them work with it, or have lost their leases; where the caller's work is cancelled, when this one does.
     void announce(Schema committed) {
         long version = committed.version();
         List<Tasks.Task> calls = new ArrayList<>();
@@ -252,8 +256,14 @@ public final class SchemaManager {
                                                         .call(node, CHANGED, version, CALL_NANOS)));
             }
         }
-        adopt(committed);
-        calls.forEach(Tasks.Task::join);
+        Cancellation.ignore(() -> adopt(committed));
+        Cancellation.seeThrough(
+                env,
+                "spread-schema",
+                () -> {
+                    calls.forEach(Tasks.Task::join);
+                    awaitEveryoneAt(version);
+                });
     }
 
     /// Loads until the schema is at `version` or above; true once it is.
@@ -279,14 +289,10 @@ public final class SchemaManager {
 
     /// A transaction of the catalog's own.
     Transaction begin(boolean readOnly) {
-        return begin(readOnly, Interruption.NEVER);
-    }
 
-    Transaction begin(boolean readOnly, Interruption interruption) {
         return transactions.begin(
                 new TransactionOptions(
-                        Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, readOnly, false, 0),
-                interruption);
+                        Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, readOnly, false, 0));
     }
 
     private Schema reload(long atLeast) {
@@ -363,7 +369,8 @@ public final class SchemaManager {
             lock.unlock();
         }
         if (lowest > 0) {
-            meta.releaseSchemaLeasesBelow(lowest);
+            Cancellation.seeThrough(
+                    env, "give-up-leases", () -> meta.releaseSchemaLeasesBelow(lowest));
         }
     }
 

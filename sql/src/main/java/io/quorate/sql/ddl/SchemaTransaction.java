@@ -1,6 +1,7 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogStore;
@@ -21,7 +22,9 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -39,6 +42,11 @@ public final class SchemaTransaction {
     private final boolean keepsSnapshot;
     private final Set<Long> created = new TreeSet<>();
     private final Set<Long> takenOver = new TreeSet<>();
+
+    /// Tables that may be blocked on its behalf, also where taking them over was given up.
+    private final Set<Long> blocked = new TreeSet<>();
+
+    private final List<Pieces> loads = new ArrayList<>();
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
@@ -153,7 +161,7 @@ public final class SchemaTransaction {
         Schema stored = stored();
         baseVersion = stored.version();
         SchemaObjects objects = stored.objects();
-        for (long oid : takenOver) {
+        for (long oid : blocked) {
             TableDescriptor table = stored.table(oid);
             if (table != null && table.writesBlocked()) {
                 objects = objects.with(table.withWritesBlocked(false));
@@ -170,6 +178,7 @@ public final class SchemaTransaction {
 
     /// After the transaction's writes went back to a savepoint.
     public void restore() {
+        dropPieces();
         if (working != null) {
             load();
         }
@@ -191,15 +200,18 @@ public final class SchemaTransaction {
         }
         boolean isOpen = working != null;
         beforeTurn.run();
+        blocked.addAll(others);
         manager.blockWrites(others, isOpen);
-        takenOver.addAll(others);
         if (!isOpen) {
             takeTurn();
         }
-        Schema schema = load();
-        if (!others.stream().allMatch(oid -> isBlocked(schema, oid))) {
-            // Someone took this node for dead between two turns, or the snapshot is older than the
-            // block.
+        if (!areBlocked(load(), others) && !keepsSnapshot) {
+            // Between two turns somebody took the block for one that was left behind.
+            manager.blockWrites(others, true);
+        }
+        takenOver.addAll(others);
+        if (!areBlocked(load(), others)) {
+            // The same, or the snapshot is older than the block.
             throw new QuorateException(
                             ErrorCode.SERIALIZATION_FAILURE,
                             "could not change the table because of a concurrent schema change")
@@ -237,8 +249,18 @@ public final class SchemaTransaction {
                         && !keepsSnapshot
                         && !mayGoBack
                         && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched)
-                ? new Pieces(manager)
+                ? newPieces()
                 : RowTarget.in(transaction);
+    }
+
+    RowTarget newPieces() {
+        loads.add(new Pieces(manager));
+        return loads.getLast();
+    }
+
+    private void dropPieces() {
+        loads.forEach(Pieces::drop);
+        loads.clear();
     }
 
     public void put(TableDescriptor table) {
@@ -349,7 +371,7 @@ public final class SchemaTransaction {
         if (schema == null) {
             return;
         }
-        for (long oid : takenOver) {
+        for (long oid : blocked) {
             TableDescriptor table = schema.table(oid);
             if (table != null) {
                 put(table);
@@ -366,14 +388,15 @@ public final class SchemaTransaction {
         Schema schema = working;
         if (schema != null && changed) {
             manager.announce(store.picture(baseVersion + 1, schema.objects()));
-            manager.awaitEveryoneAt(baseVersion + 1);
         }
     }
 
     /// After a rollback: others may write again to what was taken over.
     public void afterRollback() {
-        if (!takenOver.isEmpty()) {
-            manager.unblockWrites(takenOver);
+        dropPieces();
+        if (!blocked.isEmpty()) {
+            Cancellation.seeThrough(
+                    manager.env(), "unblock-writes", () -> manager.unblockWrites(blocked));
         }
     }
 
@@ -395,8 +418,9 @@ public final class SchemaTransaction {
         working = store.picture(baseVersion, kept);
     }
 
-    private static boolean isBlocked(Schema schema, long oid) {
-        TableDescriptor table = schema.table(oid);
-        return table != null && table.writesBlocked();
+    private static boolean areBlocked(Schema schema, Set<Long> tables) {
+        return tables.stream()
+                .map(schema::table)
+                .allMatch(table -> table != null && table.writesBlocked());
     }
 }

@@ -3,6 +3,8 @@ package io.quorate.sql.ddl;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Retry;
@@ -36,6 +38,9 @@ public final class Sequences {
         private final ReentrantLock lock = new ReentrantLock();
         private long next; // guarded by lock
         private int left; // guarded by lock
+
+        /// Done unless somebody draws more.
+        private Promise<Boolean> refilled = Promise.completed(true); // guarded by lock
     }
 
     /// The stored state: the last value given out, or the first to be.
@@ -48,19 +53,35 @@ public final class Sequences {
     /// The next value; SEQUENCE_LIMIT_EXCEEDED when there is none left.
     public long next(SequenceDescriptor sequence) {
         Cache cache = caches.computeIfAbsent(sequence.oid(), _ -> new Cache());
-        cache.lock.lock();
-        try {
-            if (cache.left == 0) {
-                refill(sequence, cache);
+        while (true) {
+            Promise<Boolean> refilled;
+            boolean isOwn;
+            cache.lock.lock();
+            try {
+                if (cache.left > 0) {
+                    long value = cache.next;
+                    if (--cache.left > 0) {
+                        cache.next += sequence.increment();
+                    }
+                    return value;
+                }
+                isOwn = cache.refilled.isDone();
+                if (isOwn) {
+                    cache.refilled = new Promise<>();
+                }
+                refilled = cache.refilled;
+            } finally {
+                cache.lock.unlock();
             }
-            long value = cache.next;
-            cache.left--;
-            if (cache.left > 0) {
-                cache.next += sequence.increment();
+            if (isOwn) {
+                try {
+                    refill(sequence, cache);
+                } finally {
+                    refilled.complete(true);
+                }
+            } else {
+                Cancellation.await(refilled);
             }
-            return value;
-        } finally {
-            cache.lock.unlock();
         }
     }
 
@@ -110,8 +131,13 @@ public final class Sequences {
                                     .value();
                     return draw(transaction, sequence, read(sequence, stored));
                 });
-        cache.next = drawn[0];
-        cache.left = (int) drawn[1];
+        cache.lock.lock();
+        try {
+            cache.next = drawn[0];
+            cache.left = (int) drawn[1];
+        } finally {
+            cache.lock.unlock();
+        }
     }
 
     /// The first drawn value and how many.
@@ -197,6 +223,7 @@ public final class Sequences {
                         && failed.code().retry() != Retry.TRANSACTION) {
                     throw failed;
                 }
+                Cancellation.check();
                 last = failed;
             }
         }

@@ -1,10 +1,10 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,10 @@ final class SortedEntries {
     }
 
     private void write() {
-        entries.sort(Comparator.comparing(Entry::key));
+        entries.sort((left, right) -> {
+            Cancellation.step();
+            return left.key().compareTo(right.key());
+        });
         ByteSlice last = ByteSlice.EMPTY;
         for (Entry entry : entries) {
             Transaction transaction = target.transaction();
@@ -60,6 +63,7 @@ final class SortedEntries {
                 transaction.insert(entry.key(), entry.value(), entry.duplicate());
             }
             last = entry.key();
+            Cancellation.step();
             target.endRow();
         }
         entries.clear();

@@ -1,9 +1,8 @@
 package io.quorate.sql.ddl;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnStatistics;
 import io.quorate.sql.catalog.Schema;
@@ -37,7 +36,7 @@ public final class StatisticsKeeper {
     private final Env env;
     private final SchemaManager schemas;
     private final Map<Long, LongAdder> changed = new ConcurrentHashMap<>();
-    private final Promise<Boolean> stopped = new Promise<>();
+    private final Cancellation stopping = new Cancellation();
     private Tasks.@Nullable Task task;
 
     public StatisticsKeeper(Env env, SchemaManager schemas) {
@@ -46,12 +45,12 @@ public final class StatisticsKeeper {
     }
 
     public void start() {
-        task = env.tasks().start("table-statistics", this::run);
+        task = env.tasks().start("table-statistics", () -> stopping.run(env, this::run));
     }
 
     /// Ends the loop, and what it is reading.
     public void stop() {
-        stopped.complete(true);
+        stopping.cancel("the node stops");
         if (task != null) {
             task.join();
         }
@@ -68,17 +67,11 @@ public final class StatisticsKeeper {
     ///
     /// @param columnIds those to look at; empty for all
     /// @param reader sees the rows; null for what is committed
-    /// @param checkCancelled called now and then; throws to end it
     public void analyze(
-            TableDescriptor table,
-            Set<Integer> columnIds,
-            @Nullable Transaction reader,
-            Runnable checkCancelled) {
+            TableDescriptor table, Set<Integer> columnIds, @Nullable Transaction reader) {
         changed.remove(table.oid());
         TableStatistics found =
-                reader == null
-                        ? lookAt(table, checkCancelled)
-                        : TableAnalysis.of(env, table, reader, checkCancelled);
+                reader == null ? lookAt(table) : TableAnalysis.of(env, table, reader);
         schemas.changeAlone(
                 false,
                 change -> {
@@ -91,11 +84,11 @@ public final class StatisticsKeeper {
                 });
     }
 
-    private TableStatistics lookAt(TableDescriptor table, Runnable checkCancelled) {
-        Transaction transaction = schemas.begin(true, checkCancelled::run);
+    private TableStatistics lookAt(TableDescriptor table) {
+        Transaction transaction = schemas.begin(true);
         try {
             transaction.beginStatement();
-            return TableAnalysis.of(env, table, transaction, checkCancelled);
+            return TableAnalysis.of(env, table, transaction);
         } finally {
             transaction.rollback();
         }
@@ -103,11 +96,8 @@ public final class StatisticsKeeper {
 
     /// The same within a transaction that changes the schema, or of a temporary table.
     public void analyzeWithin(
-            TableDescriptor table,
-            Set<Integer> columnIds,
-            SchemaTransaction change,
-            Runnable checkCancelled) {
-        TableStatistics found = TableAnalysis.of(env, table, change.transaction(), checkCancelled);
+            TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change) {
+        TableStatistics found = TableAnalysis.of(env, table, change.transaction());
         change.put(table.withStatistics(merged(table, found, columnIds)));
     }
 
@@ -133,7 +123,11 @@ public final class StatisticsKeeper {
     }
 
     private void run() {
-        while (stopped.await(env, LOOK_NANOS) == null) {
+        while (true) {
+            Cancellation.sleep(env, LOOK_NANOS);
+            if (stopping.isCancelled()) {
+                return;
+            }
             Schema schema = schemas.schema();
             changed.keySet().removeIf(oid -> schema.table(oid) == null);
             for (Map.Entry<Long, LongAdder> each : Map.copyOf(changed).entrySet()) {
@@ -155,15 +149,9 @@ public final class StatisticsKeeper {
 
     private void analyzeQuietly(TableDescriptor table) {
         try {
-            analyze(table, Set.of(), null, this::checkStopped);
+            analyze(table, Set.of(), null);
         } catch (QuorateException e) {
             log.info("table is analysed later table={} why={}", table.name(), e.message());
-        }
-    }
-
-    private void checkStopped() {
-        if (stopped.isDone()) {
-            throw new QuorateException(ErrorCode.ADMIN_SHUTDOWN, "the node stops");
         }
     }
 }

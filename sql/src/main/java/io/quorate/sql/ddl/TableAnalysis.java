@@ -2,6 +2,7 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -102,36 +103,34 @@ final class TableAnalysis {
         };
     }
 
-    /// @param checkCancelled called now and then; throws to end it
-    static TableStatistics of(
-            Env env, TableDescriptor table, Transaction transaction, Runnable checkCancelled) {
+    static TableStatistics of(Env env, TableDescriptor table, Transaction transaction) {
         TableAnalysis analysis = new TableAnalysis(env, table);
-        analysis.read(transaction, checkCancelled);
-        return analysis.result(checkCancelled);
+        analysis.read(transaction);
+        return analysis.result();
     }
 
-    private void read(Transaction transaction, Runnable checkCancelled) {
+    private void read(Transaction transaction) {
         KeyRange range = Keys.ofIndex(table, table.primary());
         ProgramCursor pieces =
                 fragment.keyTypes().stream().allMatch(FragmentCodec::isPortable)
                         ? transaction.run(List.of(range), Program.of(FragmentCodec.write(fragment)))
                         : null;
         if (pieces == null) {
-            readHere(range, transaction, checkCancelled);
+            readHere(range, transaction);
             return;
         }
         try (pieces) {
             for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
-                checkCancelled.run();
+                Cancellation.check();
                 if (!sampled.add(piece.result())) {
-                    readHere(piece.range(), transaction, checkCancelled);
+                    readHere(piece.range(), transaction);
                 }
             }
         }
     }
 
     /// Rows that the regions do not know, or know no program for.
-    private void readHere(KeyRange range, Transaction transaction, Runnable checkCancelled) {
+    private void readHere(KeyRange range, Transaction transaction) {
         SampleRun run = new SampleRun(fragment);
         long rows = 0;
         try (Transaction.RowCursor cursor = transaction.scan(range, false, PAGE_ROWS)) {
@@ -139,7 +138,7 @@ final class TableAnalysis {
                 run.take(row.key(), row.value());
                 rows++;
                 if (rows % ROWS_PER_CHECK == 0) {
-                    checkCancelled.run();
+                    Cancellation.check();
                 }
                 if (rows % PAGE_ROWS == 0) {
                     sampled.add(run.result());
@@ -150,11 +149,11 @@ final class TableAnalysis {
         sampled.add(run.result());
     }
 
-    private TableStatistics result(Runnable checkCancelled) {
+    private TableStatistics result() {
         sample = sampled.rows();
         List<ColumnStatistics> found = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            checkCancelled.run();
+            Cancellation.check();
             found.add(column(i));
         }
         return new TableStatistics(sampled.rowsRead(), env.clock().wallMillis(), found);
@@ -181,7 +180,10 @@ final class TableAnalysis {
         if (!Datums.isComparable(type) || values.isEmpty()) {
             return new ColumnStatistics(column.id(), nullShare, 0, average, List.of(), List.of());
         }
-        values.sort((left, right) -> Datums.compare(type, left, right));
+        values.sort((left, right) -> {
+            Cancellation.step();
+            return Datums.compare(type, left, right);
+        });
         List<Run> runs = runs(type, values);
         boolean isWhole = sampled.rowsRead() == sample.size() && values.size() == present;
         double distinct = isWhole ? runs.size() : Math.max(1, sampled.distinct(position));

@@ -11,11 +11,9 @@ import java.util.Map;
 /// Writes the rows of a table anew, with all index entries, under a number that nobody reads before the
 /// change of the schema commits. If this node dies on the way, the table is as it was.
 final class TableRewrites {
-    private final SchemaManager manager;
     private final ClusterMeta meta;
 
-    TableRewrites(SchemaManager manager, ClusterMeta meta) {
-        this.manager = manager;
+    TableRewrites(ClusterMeta meta) {
         this.meta = meta;
     }
 
@@ -32,7 +30,7 @@ final class TableRewrites {
         columns.replaceAll(column -> column.withMissing(null));
         TableDescriptor moved =
                 after.withColumns(columns, after.nextColumnId()).withStorage(meta.allocateIds(1));
-        new Backfill(manager, session.changes())
+        new Backfill(session.changes())
                 .rewrite(before, moved, session.conversion(before, moved, using));
         session.changes().put(moved);
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.Partitions;
@@ -59,7 +60,7 @@ final class AggregateOperator implements Operator {
         input.open();
         try {
             for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
-                frame.run().step();
+                Cancellation.step();
                 @Nullable Object[] values = Evaluator.all(groups, frame, row);
                 for (GroupTable each : all) {
                     each.add(values, row);
@@ -108,7 +109,7 @@ final class AggregateOperator implements Operator {
         tables.add(table);
         try (RowSource rows = rest.rows().read()) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
-                frame.run().step();
+                Cancellation.step();
                 int width = row.length - groups.length;
                 table.add(Arrays.copyOfRange(row, width, row.length), Arrays.copyOf(row, width));
             }

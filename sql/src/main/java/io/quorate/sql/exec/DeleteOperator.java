@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ final class DeleteOperator extends ChangeOperator {
         TargetRows targets = TargetRows.of(node.input(), input, width, frame());
         RowWriter writer = new RowWriter(node.table(), frame());
         for (@Nullable Object[] source : targets.rows()) {
-            frame().run().step();
+            Cancellation.step();
             writer.delete(targets.keyOf(source), Arrays.copyOf(source, width));
             changed(source);
         }

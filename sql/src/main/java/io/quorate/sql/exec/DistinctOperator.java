@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.HeapSize;
@@ -79,7 +80,7 @@ final class DistinctOperator implements Operator {
                 }
                 continue;
             }
-            frame.run().step();
+            Cancellation.step();
             @Nullable Object[] values = new Object[slots.length];
             for (int i = 0; i < slots.length; i++) {
                 values[i] = row[slots[i]];

@@ -1,14 +1,11 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.fragment.PureContext;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.spill.Workspace;
 import io.quorate.txn.api.Transaction;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// @param parameters the values of `$1` and so on, of the plan's parameter types
 /// @param system what the system views look at; null where none is read
 /// @param hiddenRowNumbers numbers for rows without a primary key, unique in the transaction
-/// @param cancelled asked now and then; true ends the run with QUERY_CANCELED
 /// @param workspace where rows are held; whoever made it closes it after the run
 /// @param deferred takes what deferred constraints are owed; null where all is checked by the statement
 /// @param meter measures the run, if anyone asked for that
@@ -28,7 +24,6 @@ public record ExecutionContext(
         CallContext call,
         @Nullable SystemContext system,
         IntSupplier hiddenRowNumbers,
-        BooleanSupplier cancelled,
         Workspace workspace,
         @Nullable DeferredDuties deferred,
         @Nullable Meter meter,
@@ -36,8 +31,7 @@ public record ExecutionContext(
     /// Of a part of a plan, where there is no session.
     ///
     /// @param transaction sees what the session's sees
-    public static ExecutionContext ofPart(
-            Transaction transaction, BooleanSupplier cancelled, Workspace workspace) {
+    public static ExecutionContext ofPart(Transaction transaction, Workspace workspace) {
         return new ExecutionContext(
                 transaction,
                 new Object[0],
@@ -46,7 +40,6 @@ public record ExecutionContext(
                 () -> {
                     throw Check.unreachable("parts of plans write no rows");
                 },
-                cancelled,
                 workspace,
                 null,
                 null,
@@ -60,7 +53,6 @@ public record ExecutionContext(
             CallContext call,
             SystemContext system,
             IntSupplier hiddenRowNumbers,
-            BooleanSupplier cancelled,
             Workspace workspace,
             @Nullable DeferredDuties deferred) {
         this(
@@ -69,19 +61,10 @@ public record ExecutionContext(
                 call,
                 system,
                 hiddenRowNumbers,
-                cancelled,
                 workspace,
                 deferred,
                 null,
                 null);
-    }
-
-    /// Throws QUERY_CANCELED once cancelled.
-    public void checkCancelled() {
-        if (cancelled.getAsBoolean()) {
-            throw new QuorateException(
-                    ErrorCode.QUERY_CANCELED, "canceling statement due to user request");
-        }
     }
 
     ExecutionContext withoutDeferral() {
@@ -91,7 +74,6 @@ public record ExecutionContext(
                 call,
                 system,
                 hiddenRowNumbers,
-                cancelled,
                 workspace,
                 null,
                 meter,
@@ -105,7 +87,6 @@ public record ExecutionContext(
                 call,
                 system,
                 hiddenRowNumbers,
-                cancelled,
                 workspace,
                 deferred,
                 meter,

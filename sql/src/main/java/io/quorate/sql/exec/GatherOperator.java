@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.fragment.FragmentResult;
 import io.quorate.sql.vector.Column;
@@ -51,7 +52,7 @@ final class GatherOperator implements Operator {
     public @Nullable Object @Nullable [] next() {
         while (true) {
             if (rows != null && row < rows.count()) {
-                frame.run().step();
+                Cancellation.step();
                 return row(rows.columns(), row++);
             }
             if (scan != null) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.function.Accumulator;
@@ -76,7 +77,7 @@ final class GatheredCall {
         isGathering = isDistinct || orderKeys.length > 0;
         sameArguments = new RowOrder(argumentKeys);
         Run run = frame.run();
-        sorter = new Sorter(run.workspace(), new RowOrder(keys, run));
+        sorter = new Sorter(run.workspace(), new RowOrder(keys));
         seenAccount = run.workspace().spillable();
         kept = run.workspace().fixed();
     }
@@ -141,7 +142,7 @@ final class GatheredCall {
         RowSource source = sorted;
         @Nullable Object[] row = following;
         while (source != null && row != null && group.equals(row[0])) {
-            frame.run().step();
+            Cancellation.step();
             if (!isDistinct || previous == null || sameArguments.compare(previous, row) != 0) {
                 @Nullable Object[] arguments = Arrays.copyOfRange(row, 1, 1 + count);
                 if (collects) {

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.algebra.Expr;
@@ -97,7 +98,7 @@ final class Gathering implements AutoCloseable {
 
     /// The next answer in the order of keys; null after the last.
     @Nullable Answer next() {
-        frame.run().checkCancelled();
+        Cancellation.check();
         Piece piece = pieces.next();
         if (piece == null) {
             return null;

@@ -1,16 +1,15 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.RowSource;
 import org.jspecify.annotations.Nullable;
 
 /// Passes on rows from outside.
 final class GivenOperator implements Operator {
-    private final Frame frame;
     private RowOrigin origin;
     private @Nullable RowSource rows;
 
-    GivenOperator(PlanNode.Given node, Frame frame) {
-        this.frame = frame;
+    GivenOperator(PlanNode.Given node) {
         origin = node.origin();
     }
 
@@ -26,7 +25,7 @@ final class GivenOperator implements Operator {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        frame.run().step();
+        Cancellation.step();
         RowSource open = rows;
         return open == null ? null : open.next();
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.function.Accumulator;
 import io.quorate.sql.spill.Account;
@@ -24,7 +25,6 @@ final class GroupTable {
     private final @Nullable GatheredCall[] gathered;
     private final Account memory;
     private final Account files;
-    private final Frame frame;
     private final long groupBytes;
     private final boolean keepsValues;
     private final Groups groups;
@@ -42,7 +42,6 @@ final class GroupTable {
         this.set = set;
         this.level = level;
         this.files = files;
-        this.frame = frame;
         this.types = node.groups().stream().map(each -> each.expr().type()).toArray(SqlType[]::new);
         this.memory = frame.run().workspace().spillable();
         int count = node.calls().size();
@@ -176,7 +175,7 @@ final class GroupTable {
         if (next == end) {
             return null;
         }
-        frame.run().step();
+        Cancellation.step();
         int group = next++;
         List<List<Integer>> questions = node.sets().questions();
         int answers = types.length + inputs.length;

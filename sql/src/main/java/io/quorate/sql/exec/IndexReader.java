@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -63,7 +64,7 @@ final class IndexReader {
                 return null;
             }
         }
-        frame.run().step();
+        Cancellation.step();
         return batch.next();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.HeldRows;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class InsertOperator extends ChangeOperator {
     }
 
     private void insert(RowWriter writer, @Nullable Object[] given) {
-        frame().run().step();
+        Cancellation.step();
         @Nullable Object[] row = writer.own(given);
         writer.check(row);
         writer.insert(writer.newKey(row), row);

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.Partitions;
@@ -175,7 +176,7 @@ abstract class JoinOperator implements Operator {
     /// Takes right rows into memory; answers the first for which there is no room.
     private @Nullable Object @Nullable [] hold(Rows rows) {
         for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
-            frame.run().step();
+            Cancellation.step();
             if (!tryHold(row)) {
                 return row;
             }
@@ -217,13 +218,13 @@ abstract class JoinOperator implements Operator {
         Partitions rights = new Partitions(parts, 0);
         partHeld(rights);
         for (@Nullable Object[] row = next; row != null; row = right.next()) {
-            frame.run().step();
+            Cancellation.step();
             rights.add(hashOfRight(row), row);
         }
         Partitions lefts = new Partitions(parts, 0);
         left.open();
         for (@Nullable Object[] row = left.next(); row != null; row = left.next()) {
-            frame.run().step();
+            Cancellation.step();
             lefts.add(hashOfLeft(row), row);
         }
         addPairs(lefts, rights, 1);
@@ -244,7 +245,7 @@ abstract class JoinOperator implements Operator {
         Partitions smallerRights = new Partitions(parts, large.level());
         partHeld(smallerRights);
         for (@Nullable Object[] row = next; row != null; row = rights.next()) {
-            frame.run().step();
+            Cancellation.step();
             smallerRights.add(hashOfRight(row), row);
         }
         rights.close();
@@ -252,7 +253,7 @@ abstract class JoinOperator implements Operator {
         if (large.left() != null) {
             try (RowSource lefts = large.left().read()) {
                 for (@Nullable Object[] row = lefts.next(); row != null; row = lefts.next()) {
-                    frame.run().step();
+                    Cancellation.step();
                     smallerLefts.add(hashOfLeft(row), row);
                 }
             }
@@ -440,7 +441,7 @@ abstract class JoinOperator implements Operator {
         if (leftRow == null) {
             return false;
         }
-        frame.run().step();
+        Cancellation.step();
         candidate = candidates(leftRow);
         leftMatched = false;
         return true;
@@ -456,7 +457,7 @@ abstract class JoinOperator implements Operator {
             int right = candidate;
             candidate = following(right);
             @Nullable Object[] both = held.behind(current, right);
-            frame.run().step();
+            Cancellation.step();
             if (!Operators.passes(condition, frame, both)) {
                 continue;
             }
@@ -507,7 +508,7 @@ abstract class JoinOperator implements Operator {
     private @Nullable Object @Nullable [] nextUnmatchedLeft() {
         BitSet matched = Check.present(matchedLefts, "several pieces note what they match");
         for (@Nullable Object[] row = nextLeft(); row != null; row = nextLeft()) {
-            frame.run().step();
+            Cancellation.step();
             if (!matched.get(leftNumber)) {
                 return alone(row);
             }

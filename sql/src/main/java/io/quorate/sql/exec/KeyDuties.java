@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
@@ -218,7 +219,7 @@ final class KeyDuties {
         // Keys that were inserted are locked as such first, or their locks would pass for these.
         frame.context().transaction().endStatement();
         while (!gone.isEmpty()) {
-            frame.run().checkCancelled();
+            Cancellation.check();
             handle(gone.remove(), frame);
         }
         putOff(frame);
@@ -307,7 +308,7 @@ final class KeyDuties {
         RowWriter writer = new RowWriter(dependent.table(), frame);
         int width = dependent.table().rows().table().columns().size();
         for (@Nullable Object[] target : targets.rows()) {
-            frame.run().step();
+            Cancellation.step();
             ByteSlice key = targets.keyOf(target);
             @Nullable Object[] oldRow = java.util.Arrays.copyOf(target, width);
             if (action == Action.CASCADE && change.newRow() == null) {
@@ -388,7 +389,7 @@ final class KeyDuties {
         if (wanted.isEmpty()) {
             return;
         }
-        frame.run().checkCancelled();
+        Cancellation.check();
         List<ByteSlice> keys = new ArrayList<>(wanted.keySet());
         Transaction transaction = frame.context().transaction();
         List<LockedRow> locked = transaction.lock(keys, WaitPolicy.WAIT);
@@ -412,7 +413,7 @@ final class KeyDuties {
                 int[] positions = rows.table().positionsOf(next.index());
                 wanted.putIfAbsent(rows.prefix(next.index(), values(next.row(), positions)), next);
             }
-            frame.run().checkCancelled();
+            Cancellation.check();
             transaction.lock(List.copyOf(wanted.keySet()), WaitPolicy.WAIT);
             wanted.forEach((key, each) -> {
                 if (hasTwo(KeyRange.prefix(key), transaction)) {

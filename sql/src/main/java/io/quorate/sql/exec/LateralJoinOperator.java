@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ final class LateralJoinOperator implements Operator {
         if (row == null) {
             return false;
         }
-        frame.run().step();
+        Cancellation.step();
         matched = false;
         Operator opened =
                 Operators.create(node.right(), frame.invoke(Evaluator.all(arguments, frame, row)));

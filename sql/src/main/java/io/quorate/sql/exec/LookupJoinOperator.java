@@ -3,6 +3,7 @@ package io.quorate.sql.exec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.row.TableRows;
@@ -75,7 +76,7 @@ final class LookupJoinOperator implements Operator {
                 leftDone = true;
                 break;
             }
-            frame.run().step();
+            Cancellation.step();
             batch.add(row);
         }
         if (node.access().isPoint()) {

@@ -2,6 +2,7 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.spill.HeldRows;
@@ -44,7 +45,7 @@ final class MergeOperator extends ChangeOperator {
         Set<ByteSlice> taken = new HashSet<>();
         List<Change> changes = new ArrayList<>();
         for (@Nullable Object[] row : rows) {
-            frame().run().step();
+            Cancellation.step();
             PlanNode.MergeBranch branch = branchOf(row);
             Change change = branch == null ? null : prepare(branch.action(), row, writer);
             if (change != null) {
@@ -115,7 +116,7 @@ final class MergeOperator extends ChangeOperator {
 
     private void lock(List<ByteSlice> keys) {
         for (int from = 0; from < keys.size(); from += LOCK_BATCH_KEYS) {
-            frame().run().checkCancelled();
+            Cancellation.check();
             int to = Math.min(keys.size(), from + LOCK_BATCH_KEYS);
             frame().context().transaction().lock(keys.subList(from, to), WaitPolicy.WAIT);
         }

@@ -39,7 +39,7 @@ final class Operators {
             case PlanNode.PartialAggregate aggregate ->
                     throw Check.unreachable("regions compute partial aggregates");
             case PlanNode.Staged staged -> new StagedOperator(staged, frame);
-            case PlanNode.Given given -> new GivenOperator(given, frame);
+            case PlanNode.Given given -> new GivenOperator(given);
             case PlanNode.Window window ->
                     new WindowOperator(create(window.input(), frame), window, frame);
             case PlanNode.Sort sort -> new SortOperator(create(sort.input(), frame), sort, frame);

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import org.jspecify.annotations.Nullable;
 
 /// The run of a whole plan.
@@ -31,7 +32,7 @@ final class RootExecution implements Execution {
             return null;
         }
         if (state == State.NEW) {
-            run.checkCancelled();
+            Cancellation.check();
             state = State.OPEN;
             root.open();
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
@@ -32,7 +33,7 @@ public final class RowConversion {
     public UnaryOperator<@Nullable Object[]> in(ExecutionContext context) {
         Frame frame = Frame.ofStatement(new Run(context));
         return old -> {
-            frame.run().step();
+            Cancellation.step();
             return convert(old, frame);
         };
     }

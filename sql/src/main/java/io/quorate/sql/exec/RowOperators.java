@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
@@ -36,7 +37,7 @@ final class RowOperators {
             for (int i = 0; i < row.length; i++) {
                 row[i] = tuple.get(i).evaluate(frame, Evaluator.NO_ROW);
             }
-            frame.run().step();
+            Cancellation.step();
             return row;
         }
 
@@ -116,7 +117,7 @@ final class RowOperators {
                 if (row == null || condition.holds(frame, row)) {
                     return row;
                 }
-                frame.run().step();
+                Cancellation.step();
             }
         }
 
@@ -156,7 +157,7 @@ final class RowOperators {
                     toGive = 0;
                     return null;
                 }
-                frame.run().step();
+                Cancellation.step();
             }
             toGive--;
             return input.next();

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.spill.SortOrder;
 import io.quorate.sql.type.Datums;
@@ -16,25 +17,17 @@ final class RowOrder implements SortOrder {
     private static final int NULL_LAST = 0xff;
 
     private final SortKey[] keys;
-    private final @Nullable Run run;
     private final boolean hasKeys;
 
     RowOrder(List<SortKey> keys) {
-        this(keys, null);
-    }
 
-    /// @param run counts each comparison as a step, so that a sort can be cancelled
-    RowOrder(List<SortKey> keys, @Nullable Run run) {
         this.keys = keys.toArray(SortKey[]::new);
-        this.run = run;
         hasKeys = keys.stream().allMatch(key -> KeyEncoding.isSimple(key.type()));
     }
 
     @Override
     public int compare(@Nullable Object[] left, @Nullable Object[] right) {
-        if (run != null) {
-            run.step();
-        }
+        Cancellation.step();
         for (SortKey key : keys) {
             Object first = left[key.slot()];
             Object second = right[key.slot()];

@@ -1,18 +1,17 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.HeldRows;
 import io.quorate.sql.spill.Workspace;
 import org.jspecify.annotations.Nullable;
 
-/// The bookkeeping of one run: cancellation, and what is held for it.
+/// The bookkeeping of one run: what is held for it.
 final class Run {
-    private static final int ROWS_PER_CHECK = 1024;
 
     private final ExecutionContext context;
     private final KeyDuties keyDuties;
     private final @Nullable PendingWrites pending;
-    private int untilCheck = ROWS_PER_CHECK;
 
     Run(ExecutionContext context) {
         this(context, new KeyDuties());
@@ -66,18 +65,6 @@ final class Run {
         return keyDuties;
     }
 
-    /// Called for each row an operator looks at; throws QUERY_CANCELED once cancelled.
-    void step() {
-        if (--untilCheck == 0) {
-            untilCheck = ROWS_PER_CHECK;
-            checkCancelled();
-        }
-    }
-
-    void checkCancelled() {
-        context.checkCancelled();
-    }
-
     Workspace workspace() {
         return context.workspace();
     }
@@ -88,7 +75,7 @@ final class Run {
         operator.open();
         try {
             for (@Nullable Object[] row = operator.next(); row != null; row = operator.next()) {
-                step();
+                Cancellation.step();
                 held.add(row);
             }
         } finally {

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Rel.SetKind;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.HeapSize;
@@ -74,7 +75,7 @@ final class SetOperationOperator implements Operator {
     }
 
     private void countRight(@Nullable Object[] row) {
-        frame.run().step();
+        Cancellation.step();
         GroupKey key = new GroupKey(types, row);
         Integer found = counts.get(key);
         if (found != null) {
@@ -117,7 +118,7 @@ final class SetOperationOperator implements Operator {
                 }
                 continue;
             }
-            frame.run().step();
+            Cancellation.step();
             if (isWanted(row)) {
                 return row;
             }

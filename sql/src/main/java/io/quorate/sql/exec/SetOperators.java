@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr;
 import java.util.Arrays;
 import java.util.Collections;
@@ -48,7 +49,7 @@ final class SetOperators {
             if (sets.stream().noneMatch(Iterator::hasNext)) {
                 return null;
             }
-            frame.run().step();
+            Cancellation.step();
             int width = sets.size() + (node.ordinality() ? 1 : 0);
             @Nullable Object[] row = new Object[width];
             for (int i = 0; i < sets.size(); i++) {
@@ -96,7 +97,7 @@ final class SetOperators {
                 }
                 start(row);
             }
-            frame.run().step();
+            Cancellation.step();
             @Nullable Object[] row = plainValues.clone();
             for (int i = 0; i < sets.length; i++) {
                 Iterator<?> set = sets[i];

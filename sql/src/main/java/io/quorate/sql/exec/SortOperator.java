@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.RowSource;
 import io.quorate.sql.spill.Sorter;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,12 @@ final class SortOperator implements Operator {
     @Override
     public void open() {
         Run run = frame.run();
-        Sorter rows = new Sorter(run.workspace(), new RowOrder(node.keys(), run));
+        Sorter rows = new Sorter(run.workspace(), new RowOrder(node.keys()));
         sorter = rows;
         input.open();
         try {
             for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
-                run.step();
+                Cancellation.step();
                 rows.add(row);
             }
         } finally {

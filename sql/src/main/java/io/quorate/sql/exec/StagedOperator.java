@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.spill.RowSource;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class StagedOperator implements Operator {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        frame.run().step();
+        Cancellation.step();
         return instead != null ? instead.next() : rows == null ? null : rows.next();
     }
 

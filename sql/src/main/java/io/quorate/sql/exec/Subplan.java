@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
@@ -242,7 +243,7 @@ final class Subplan implements Evaluator {
         }
         boolean unknown = false;
         for (@Nullable Object[] candidate : found.rows) {
-            frame.run().step();
+            Cancellation.step();
             Object outcome = compare(frame, operands, candidate);
             if (outcome == null) {
                 unknown = true;

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -44,7 +45,7 @@ final class TableScanOperator implements Operator {
             return null;
         }
         for (KeyValue found = open.next(); found != null; found = open.next()) {
-            frame.run().step();
+            Cancellation.step();
             @Nullable Object[] row = decode(node.table(), node.withKey(), found);
             if (Operators.passes(node.filter(), frame, row)) {
                 return row;

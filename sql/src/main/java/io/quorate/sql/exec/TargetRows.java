@@ -2,6 +2,7 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.HeapSize;
@@ -102,7 +103,7 @@ final class TargetRows implements AutoCloseable {
         if (batch.isEmpty()) {
             return;
         }
-        frame.run().checkCancelled();
+        Cancellation.check();
         if (frame.context().transaction().isOptimistic()) {
             batch.forEach(rows::add);
             return;

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.HeapSize;
 import io.quorate.sql.spill.RowSource;
@@ -67,7 +68,7 @@ final class TopRowsOperator implements Operator {
         PriorityQueue<Numbered> queue = new PriorityQueue<>(order.reversed());
         long number = 0;
         for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
-            frame.run().step();
+            Cancellation.step();
             if (queue.size() == wanted) {
                 // Equal rows that come later stand behind.
                 Numbered last = queue.element();
@@ -100,7 +101,7 @@ final class TopRowsOperator implements Operator {
     /// Goes on with those kept so far, the next row and all that follow.
     private void sortAll(PriorityQueue<Numbered> queue, @Nullable Object[] next) {
         Run run = frame.run();
-        Sorter rows = new Sorter(run.workspace(), new RowOrder(node.keys(), run));
+        Sorter rows = new Sorter(run.workspace(), new RowOrder(node.keys()));
         sorter = rows;
         inOrder(queue).forEach(each -> rows.add(each.row()));
         queue.clear();
@@ -108,7 +109,7 @@ final class TopRowsOperator implements Operator {
             account.close();
         }
         for (@Nullable Object[] row = next; row != null; row = input.next()) {
-            run.step();
+            Cancellation.step();
             rows.add(row);
         }
         sorted = rows.sorted();

@@ -2,6 +2,7 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.HeldRows;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +33,18 @@ final class UpdateOperator extends ChangeOperator {
         // Each the source row, the new row and the new key.
         HeldRows changes = frame().run().workspace().holdRows();
         for (@Nullable Object[] source : targets.rows()) {
-            frame().run().step();
+            Cancellation.step();
             changes.add(prepare(writer, source, targets.keyOf(source), width));
         }
         targets.close();
         for (@Nullable Object[] change : changes) {
             Change each = changeOf(change, width);
-            frame().run().step();
+            Cancellation.step();
             writer.removeOld(each.oldKey(), each.oldRow(), each.newKey(), each.newRow());
         }
         for (@Nullable Object[] change : changes) {
             Change each = changeOf(change, width);
-            frame().run().step();
+            Cancellation.step();
             writer.writeNew(each.oldKey(), each.oldRow(), each.newKey(), each.newRow());
             @Nullable Object[] row = each.sourceRow();
             System.arraycopy(each.newRow(), 0, row, 0, width);

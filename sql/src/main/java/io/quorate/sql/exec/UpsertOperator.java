@@ -2,6 +2,7 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -69,7 +70,7 @@ final class UpsertOperator extends ChangeOperator {
         HeldRows held = frame().run().hold(input);
         List<Proposal> batch = new ArrayList<>();
         for (@Nullable Object[] given : held) {
-            frame().run().step();
+            Cancellation.step();
             @Nullable Object[] row = writer.own(given);
             writer.check(row);
             batch.add(proposal(writer, row));
@@ -107,7 +108,7 @@ final class UpsertOperator extends ChangeOperator {
     }
 
     private void carryOut(List<Proposal> batch, RowWriter writer) {
-        frame().run().checkCancelled();
+        Cancellation.check();
         learn(batch);
         for (Proposal proposal : batch) {
             int obstacle = obstacle(proposal);

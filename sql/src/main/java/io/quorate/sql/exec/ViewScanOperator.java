@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import java.util.Collections;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class ViewScanOperator implements Operator {
     @Override
     public @Nullable Object @Nullable [] next() {
         while (rows.hasNext()) {
-            frame.run().step();
+            Cancellation.step();
             @Nullable Object[] row = rows.next();
             if (Operators.passes(node.filter(), frame, row)) {
                 return row;

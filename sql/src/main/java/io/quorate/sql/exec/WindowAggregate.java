@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.function.Accumulator;
 import io.quorate.sql.function.ResolvedAggregate;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class WindowAggregate implements WindowValues {
     }
 
     private void add(@Nullable Object[] row) {
-        frame.run().step();
+        Cancellation.step();
         if (Operators.passes(call.filter(), frame, row)) {
             @Nullable Object[] values = new Object[call.arguments().size()];
             for (int i = 0; i < values.length; i++) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.spill.HeldRows;
@@ -45,7 +46,7 @@ final class WindowOperator implements Operator {
         int partitionKeys = node.partition().size();
         this.orderKeys = sortKeys.subList(partitionKeys, sortKeys.size());
         this.partitionOrder = new RowOrder(sortKeys.subList(0, partitionKeys));
-        this.wholeOrder = new RowOrder(sortKeys, frame.run());
+        this.wholeOrder = new RowOrder(sortKeys);
     }
 
     private static List<SortKey> sortKeys(PlanNode.Window node) {
@@ -74,7 +75,7 @@ final class WindowOperator implements Operator {
         input.open();
         try {
             for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
-                run.step();
+                Cancellation.step();
                 all.add(Operators.joined(row, Evaluator.all(keys, frame, row)));
             }
         } finally {
@@ -95,7 +96,7 @@ final class WindowOperator implements Operator {
                 return null;
             }
         }
-        frame.run().step();
+        Cancellation.step();
         int width = node.inputWidth();
         @Nullable Object[] row = Arrays.copyOf(partition.row(position), width + values.size());
         for (int call = 0; call < values.size(); call++) {
@@ -117,7 +118,7 @@ final class WindowOperator implements Operator {
         rows = held;
         @Nullable Object[] row = first;
         while (row != null && partitionOrder.compare(first, row) == 0) {
-            frame.run().step();
+            Cancellation.step();
             if (isShared) {
                 held.addShared(row);
             } else {

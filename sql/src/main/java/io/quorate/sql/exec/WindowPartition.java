@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.HeldRows;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class WindowPartition {
         int index = 0;
         @Nullable Object @Nullable [] previous = null;
         for (@Nullable Object[] row : rows) {
-            frame.run().step();
+            Cancellation.step();
             if (previous != null && order.compare(previous, row) != 0) {
                 starts[groups++] = index;
             }

@@ -1,6 +1,7 @@
 package io.quorate.sql.fragment;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -183,6 +184,7 @@ final class Kernels {
                     row[slot] = columns[slot].get(rows[i]);
                 }
                 result.set(rows[i], function.apply(row));
+                Cancellation.step();
             }
             return result;
         };

@@ -1,10 +1,14 @@
 package io.quorate.sql.function;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 
 /// `LIKE`: `%` for any characters, `_` for one, `\` before one that means itself.
 final class Like {
+    /// Where so many characters are looked at again and again, a match may take long.
+    private static final int RETRIED_MIN = 16;
+
     private Like() {}
 
     static boolean matches(String text, String pattern) {
@@ -40,6 +44,9 @@ final class Like {
                 return false;
             }
             retryText += Character.charCount(text.codePointAt(retryText));
+            if (textAt - retryText > RETRIED_MIN) {
+                Cancellation.step();
+            }
             textAt = retryText;
             patternAt = retryPattern;
         }

@@ -1,5 +1,6 @@
 package io.quorate.sql.function;
 
+import io.quorate.common.env.Cancellation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -190,6 +191,7 @@ final class RegexLength {
                 int c = text.codePointAt(position);
                 position += Character.charCount(c);
                 take(c, position);
+                Cancellation.step();
             }
             return end;
         }

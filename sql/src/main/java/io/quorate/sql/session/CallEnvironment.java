@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// What functions see of the session while a statement runs.
 final class CallEnvironment implements CallContext, CatalogLookup {
     private static final long MICROS_PER_MILLI = 1000;
-    private static final long CANCEL_CHECK_NANOS = 10_000_000;
+
+    /// Some thirty years.
+    private static final long SLEEP_MICROS_MAX = 1_000_000_000_000_000L;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long ENDING_CHECK_MICROS = 10_000;
 
@@ -113,14 +117,8 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public void sleep(long micros) {
-        Clock clock = services.env().clock();
-        long start = clock.nanos();
-        long totalNanos = micros > Long.MAX_VALUE / 1000 ? Long.MAX_VALUE : micros * 1000;
-        for (long passed = 0; passed < totalNanos; passed = clock.nanos() - start) {
-            session.checkCancelled();
-            long left = totalNanos - passed;
-            services.env().tasks().sleepNanos(Math.min(left, CANCEL_CHECK_NANOS));
-        }
+        Cancellation.sleep(services.env(), Math.clamp(micros, 0, SLEEP_MICROS_MAX) * 1000);
+        Cancellation.check();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
@@ -191,7 +192,6 @@ final class CopyStatements {
                 session.calls(),
                 session.systemContext(schema),
                 transactions::nextHiddenRow,
-                session::isCancelled,
                 session.workspaces().shared(),
                 transactions.deferred());
     }
@@ -324,7 +324,7 @@ final class CopyStatements {
         }
 
         private void row(@Nullable Object[] values) {
-            session.checkCancelled();
+            Cancellation.step();
             ExecutionContext context = context(target.transaction(), values, schema);
             try {
                 insert.row(context);
@@ -402,6 +402,7 @@ final class CopyStatements {
             @Nullable Object[] row = execution.next();
             if (row != null) {
                 rows++;
+                Cancellation.step();
                 return options.binary() ? binary(row) : text(row);
             }
             execution.close();

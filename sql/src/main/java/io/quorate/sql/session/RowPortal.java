@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Retry;
@@ -39,6 +40,7 @@ final class RowPortal implements Portal {
     private @Nullable PhysicalPlan plan;
     private @Nullable Schema plannedFor;
     private boolean isBegun;
+    private boolean isCommitted;
     private @Nullable Execution query;
     private @Nullable RowSource changed;
 
@@ -85,11 +87,15 @@ final class RowPortal implements Portal {
                 begin();
                 isBegun = true;
             }
-            Outcome outcome = give(rowsMax, sink);
+            if (isCommitted) {
+                // It must not be reported as cancelled any more.
+                Cancellation.ignore(() -> give(rowsMax, sink));
+            } else {
+                give(rowsMax, sink);
+            }
             isFine = true;
-            return outcome;
+            return done ? new Outcome.Complete(tag()) : new Outcome.Suspended();
         } finally {
-            session.endRunning();
             if (!isFine) {
                 close();
             }
@@ -128,6 +134,7 @@ final class RowPortal implements Portal {
         } else if (mayRunAlone
                 && ready.changedTables().stream().noneMatch(transactions.temporary()::has)) {
             changeAlone();
+            isCommitted = true;
         } else {
             changeInTransaction(schema, ready);
         }
@@ -235,19 +242,19 @@ final class RowPortal implements Portal {
         changed = rows.read();
     }
 
-    private Outcome give(int rowsMax, RowSink sink) {
+    private void give(int rowsMax, RowSink sink) {
         int left = rowsMax > 0 ? rowsMax : Integer.MAX_VALUE;
         while (left > 0 && !done) {
             @Nullable Object[] row = nextRow();
             if (row == null) {
                 done = true;
             } else {
+                Cancellation.step();
                 sink.row(row);
                 given++;
                 left--;
             }
         }
-        return done ? new Outcome.Complete(tag()) : new Outcome.Suspended();
     }
 
     private @Nullable Object @Nullable [] nextRow() {
@@ -290,7 +297,6 @@ final class RowPortal implements Portal {
                 calls,
                 session.systemContext(schema),
                 transactions::nextHiddenRow,
-                session::isCancelled,
                 held,
                 isAlone ? null : transactions.deferred(),
                 meter,

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Exprs;
@@ -283,7 +284,7 @@ final class SchemaStatements implements DdlSession {
         PhysicalPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
         try (Execution execution = plan.start(context(schema))) {
             while (execution.next() != null) {
-                session.checkCancelled();
+                Cancellation.check();
             }
         }
     }
@@ -396,11 +397,6 @@ final class SchemaStatements implements DdlSession {
     }
 
     @Override
-    public void checkCancelled() {
-        session.checkCancelled();
-    }
-
-    @Override
     public void notice(String sqlState, String message, @Nullable String detail) {
         session.notice(new Notice("NOTICE", sqlState, message, detail, null));
     }
@@ -458,14 +454,13 @@ final class SchemaStatements implements DdlSession {
         boolean isOwn = Schema.isTemporary(table.schema());
         if (isOwn || transactions.changesSchema()) {
             begin(isOwn);
-            services.statistics()
-                    .analyzeWithin(table, columnIds, changes(), session::checkCancelled);
+            services.statistics().analyzeWithin(table, columnIds, changes());
         } else {
             Transaction reader =
                     transactions.hasSnapshot()
                             ? transactions.forStatement(transactions.schema())
                             : null;
-            services.statistics().analyze(table, columnIds, reader, session::checkCancelled);
+            services.statistics().analyze(table, columnIds, reader);
         }
     }
 
@@ -509,7 +504,6 @@ final class SchemaStatements implements DdlSession {
                 session.calls(),
                 session.systemContext(schema),
                 transactions::nextHiddenRow,
-                session::isCancelled,
                 session.workspaces().shared(),
                 transactions.deferred());
     }

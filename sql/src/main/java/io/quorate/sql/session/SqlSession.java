@@ -3,7 +3,7 @@ package io.quorate.sql.session;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
-import io.quorate.common.env.Turn;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.activity.SessionActivity;
@@ -59,17 +59,9 @@ public final class SqlSession implements Session {
     private final KnownPlans known;
     private final NamedStatements named = new NamedStatements();
     private final Activity activity;
-    private final Turn turn;
+    private final Cancels cancels;
     private final List<Notice> notices = new ArrayList<>();
     private boolean syncExpected;
-    private volatile boolean cancelled;
-    private volatile boolean abandoned;
-
-    // Of the running statement; 0 for no limit.
-    private long timeoutNanos;
-    private long startedNanos;
-
-    private volatile boolean running;
 
     public SqlSession(
             Services services,
@@ -79,7 +71,7 @@ public final class SqlSession implements Session {
             Client client,
             Runnable onClose) {
         this.services = services;
-        this.turn = new Turn(services.env());
+        this.cancels = new Cancels(services.env());
         this.user = user;
         this.processId = processId;
         this.onClose = onClose;
@@ -87,7 +79,7 @@ public final class SqlSession implements Session {
         startSettings.forEach(settings::start);
         activity = new Activity(services.env().clock(), client, applicationName());
         derived = new DerivedSettings(settings, services.catalogFunctions(), user);
-        workspaces = new Workspaces(services, settings, this::checkCancelled);
+        workspaces = new Workspaces(services, settings);
         Cursors cursors = new Cursors(workspaces);
         transactions =
                 new TransactionState(
@@ -95,7 +87,6 @@ public final class SqlSession implements Session {
                         services.schemas(),
                         settings,
                         cursors,
-                        this::checkAfterWait,
                         this::newContext,
                         new TemporaryObjects(
                                 services.schemas().store(), services.schemas()::newId, processId));
@@ -166,6 +157,7 @@ public final class SqlSession implements Session {
             transactions.requireUsable();
             return handle;
         }
+        limitTime();
         List<ParsedStatement> script = Parser.parseScript(sql);
         if (script.isEmpty()) {
             return StatementHandle.empty();
@@ -199,6 +191,9 @@ public final class SqlSession implements Session {
 
     @Override
     public Prepared prepare(ScriptStatement statement) {
+        if (statement instanceof Parsed) {
+            limitTime();
+        }
         StatementHandle handle =
                 switch (statement) {
                     case StatementHandle found -> {
@@ -291,7 +286,6 @@ public final class SqlSession implements Session {
     @Override
     public void sync() {
         syncExpected = false;
-        running = false;
         try {
             if (!transactions.isExplicit()) {
                 transactions.commit();
@@ -305,7 +299,6 @@ public final class SqlSession implements Session {
     @Override
     public void fail() {
         syncExpected = false;
-        running = false;
         transactions.fail();
         workspaces.endStatements();
         activity.rests(transactions.status(), applicationName());
@@ -317,15 +310,18 @@ public final class SqlSession implements Session {
     }
 
     @Override
+    public <T> T attend(Supplier<T> request) {
+        return cancels.attend(request);
+    }
+
+    @Override
     public void cancel() {
-        if (running) {
-            cancelled = true;
-        }
+        cancels.cancel(false);
     }
 
     @Override
     public void abandon() {
-        abandoned = true;
+        cancels.cancel(true);
     }
 
     @Override
@@ -380,57 +376,15 @@ public final class SqlSession implements Session {
         return expected;
     }
 
-    /// Whether the running statement was cancelled. For whoever computes: others get their turns here. Throws
-    /// QUERY_CANCELED itself where `statement_timeout` has passed.
-    boolean isCancelled() {
-        long now = services.env().clock().nanos();
-        if (!isOver(now)) {
-            turn.goOn(now);
-        }
-        return isOver(now);
-    }
-
-    void checkCancelled() {
-        if (isCancelled()) {
-            throw cancelledByUser();
-        }
-    }
-
-    /// As [#checkCancelled()], for whoever waited since he last asked.
-    void checkAfterWait() {
-        long now = services.env().clock().nanos();
-        turn.begin(now);
-        if (isOver(now)) {
-            throw cancelledByUser();
-        }
-    }
-
-    private boolean isOver(long now) {
-        if (timeoutNanos > 0 && now - startedNanos >= timeoutNanos) {
-            throw new QuorateException(
-                    ErrorCode.QUERY_CANCELED, "canceling statement due to statement timeout");
-        }
-        return cancelled || abandoned;
-    }
-
-    private static QuorateException cancelledByUser() {
-        return new QuorateException(
-                ErrorCode.QUERY_CANCELED, "canceling statement due to user request");
-    }
-
     /// @param text of the statement
     void beginRunning(String text) {
-        String timeout = Check.present(settings.get("statement_timeout"), "a known setting");
-        timeoutNanos = SettingDefinition.toMillis(timeout) * 1_000_000;
-        startedNanos = services.env().clock().nanos();
-        turn.begin(startedNanos);
+        limitTime();
         activity.begins(text, applicationName());
-        cancelled = false;
-        running = true;
     }
 
-    void endRunning() {
-        running = false;
+    private void limitTime() {
+        String timeout = Check.present(settings.get("statement_timeout"), "a known setting");
+        cancels.limit(SettingDefinition.toMillis(timeout) * 1_000_000);
     }
 
     void notice(Notice notice) {
@@ -505,7 +459,10 @@ public final class SqlSession implements Session {
     /// Planning changes nothing, so what breaks there is wrong with this statement only.
     private static <T> T planning(Statement statement, Supplier<T> work) {
         try {
-            return work.get();
+            T made = work.get();
+            // Cancelled, it may have left constants as they are: that is no plan to keep.
+            Cancellation.check();
+            return made;
         } catch (QuorateException error) {
             throw error;
         } catch (InvariantBroken | RuntimeException broken) {

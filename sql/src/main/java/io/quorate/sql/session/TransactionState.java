@@ -14,7 +14,6 @@ import io.quorate.sql.ddl.TemporaryObjects;
 import io.quorate.sql.exec.DeferredDuties;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Interruption;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
@@ -36,7 +35,6 @@ final class TransactionState {
     private final SchemaManager schemas;
     private final Settings settings;
     private final Cursors cursors;
-    private final Interruption interruption;
     private final Supplier<ExecutionContext> contexts;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final DeferredDuties deferred = new DeferredDuties();
@@ -61,12 +59,10 @@ final class TransactionState {
             SchemaManager schemas,
             Settings settings,
             Cursors cursors,
-            Interruption interruption,
             Supplier<ExecutionContext> contexts,
             TemporaryObjects temporary) {
         this.temporary = temporary;
         this.contexts = contexts;
-        this.interruption = interruption;
         this.cursors = cursors;
         this.manager = manager;
         this.schemas = schemas;
@@ -128,7 +124,7 @@ final class TransactionState {
         Transaction open = transaction;
         if (open == null) {
             startImplicit();
-            open = manager.begin(options(false, lockMode()), interruption);
+            open = manager.begin(options(false, lockMode()));
             transaction = open;
             schemaAtStart = temporary.under(bound);
             firstStatement = true;
@@ -146,7 +142,7 @@ final class TransactionState {
         Check.that(isFresh(), "a load that stands alone begins its transaction");
         startImplicit();
         LockMode mode = table.isCheckedByItself() ? LockMode.OPTIMISTIC : lockMode();
-        Transaction begun = manager.begin(options(false, mode), interruption);
+        Transaction begun = manager.begin(options(false, mode));
         transaction = begun;
         schemaAtStart = temporary.under(bound);
         firstStatement = false;
@@ -156,7 +152,7 @@ final class TransactionState {
     /// A transaction for one statement alone, which this state does not keep.
     Transaction alone(LockMode mode) {
         // Only a statement without locks is checked as a whole and can run again at its commit.
-        return manager.begin(options(mode == LockMode.OPTIMISTIC, mode), interruption);
+        return manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
     }
 
     /// Whether nothing ran yet, so that a statement may run alone.

@@ -36,13 +36,7 @@ final class UtilityPortal implements Portal {
         UtilityResult ran = result;
         if (ran == null) {
             session.beginRunning(handle.text());
-            try {
-                ran = utilities.run(statement(), handle.text());
-            } finally {
-                if (!isCopying(ran)) {
-                    session.endRunning();
-                }
-            }
+            ran = utilities.run(statement(), handle.text());
             result = ran;
         }
         return switch (ran) {
@@ -59,11 +53,6 @@ final class UtilityPortal implements Portal {
         if (result instanceof UtilityResult.Delegated delegated) {
             delegated.portal().close();
         }
-    }
-
-    /// What is copied runs on until the session is told of its end.
-    private static boolean isCopying(@Nullable UtilityResult result) {
-        return result instanceof UtilityResult.CopyIn || result instanceof UtilityResult.CopyOut;
     }
 
     private Outcome give(UtilityResult.Rows some, int rowsMax, RowSink sink) {

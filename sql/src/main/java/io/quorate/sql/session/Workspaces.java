@@ -13,25 +13,19 @@ import org.jspecify.annotations.Nullable;
 final class Workspaces {
     private final Services services;
     private final Settings settings;
-    private final Runnable checkCancelled;
     private final Set<Workspace> open = new LinkedHashSet<>();
     private @Nullable Workspace shared;
 
-    Workspaces(Services services, Settings settings, Runnable checkCancelled) {
+    Workspaces(Services services, Settings settings) {
         this.services = services;
         this.settings = settings;
-        this.checkCancelled = checkCancelled;
     }
 
     /// A new one, with the quota of this moment. Give it back to [#close].
     Workspace open() {
         String quota = Check.present(settings.get("work_mem"), "a known setting");
         Workspace workspace =
-                new Workspace(
-                        services.memory(),
-                        services.files(),
-                        MemoryAmount.toBytes(quota),
-                        checkCancelled);
+                new Workspace(services.memory(), services.files(), MemoryAmount.toBytes(quota));
         open.add(workspace);
         return workspace;
     }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Disk.DiskFile;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -105,7 +106,7 @@ final class RowFile implements AutoCloseable {
         if (length == 0) {
             return;
         }
-        account.workspace().checkCancelled();
+        Cancellation.check();
         CRC32C sum = new CRC32C();
         sum.update(out.backingArray(), HEADER_BYTES, length);
         out.setInt(0, RowCodec.VERSION);
@@ -171,7 +172,7 @@ final class RowFile implements AutoCloseable {
 
     /// Whole rows, as [RowCodec] writes them.
     ByteSlice block(int number) {
-        account.workspace().checkCancelled();
+        Cancellation.check();
         byte[] bytes = new byte[(int) (blockStarts[number + 1] - blockStarts[number])];
         DiskFile source = opened();
         int count;

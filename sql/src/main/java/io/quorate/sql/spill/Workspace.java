@@ -26,7 +26,6 @@ public final class Workspace implements AutoCloseable {
     private final NodeMemory node;
     private final TemporaryFiles files;
     private final long quotaBytes;
-    private final Runnable checkCancelled;
     private final long spillableBytesMax;
     private final long fixedBytesMax;
     private final Set<Account> accounts = new LinkedHashSet<>();
@@ -34,13 +33,10 @@ public final class Workspace implements AutoCloseable {
     private long fixedBytes;
 
     /// @param quotaBytes `work_mem`
-    /// @param checkCancelled called for each block that is written or read; throws to end the query
-    public Workspace(
-            NodeMemory node, TemporaryFiles files, long quotaBytes, Runnable checkCancelled) {
+    public Workspace(NodeMemory node, TemporaryFiles files, long quotaBytes) {
         this.node = node;
         this.files = files;
         this.quotaBytes = quotaBytes;
-        this.checkCancelled = checkCancelled;
         this.spillableBytesMax = Math.min(quotaBytes, node.queryBytesMax(true));
         this.fixedBytesMax = Math.min(quotaBytes, node.queryBytesMax(false));
     }
@@ -150,10 +146,6 @@ public final class Workspace implements AutoCloseable {
 
     TemporaryFiles files() {
         return files;
-    }
-
-    void checkCancelled() {
-        checkCancelled.run();
     }
 
     /// What is written to and read from files at once.

@@ -1,8 +1,8 @@
 package io.quorate.sql.stage;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
@@ -36,7 +36,6 @@ public final class ClusterStages implements Stages {
     private static final int TASKS_AT_ONCE_MAX = 4;
 
     private static final int TASKS_PER_NODE = 2;
-    private static final long CHECK_NANOS = 20_000_000L;
 
     private final Env env;
     private final RegionClient regions;
@@ -146,16 +145,14 @@ public final class ClusterStages implements Stages {
             }
             return true;
         } catch (QuorateException failure) {
-            context.checkCancelled();
+            Cancellation.check();
             query.fail(String.valueOf(failure.getMessage()));
             return false;
         }
     }
 
     private PartedRows rowsOf(Stage stage, int parts, Gateway gateway, ExecutionContext context) {
-        Workspace workspace =
-                new Workspace(
-                        memory, files, context.workspace().quotaBytes(), context::checkCancelled);
+        Workspace workspace = new Workspace(memory, files, context.workspace().quotaBytes());
         boolean isWhole = false;
         try (RowSource rows = gateway.rows(stage.plan())) {
             PartedRows output = new PartedRows(workspace.spillable(), parts);
@@ -242,7 +239,7 @@ public final class ClusterStages implements Stages {
         boolean isComplete = false;
         try {
             while (!isComplete) {
-                List<Output> outputs = await(query.start(), context);
+                List<Output> outputs = Cancellation.await(query.start());
                 if (outputs.isEmpty()) {
                     return null;
                 }
@@ -266,21 +263,11 @@ public final class ClusterStages implements Stages {
         }
     }
 
-    private <T> T await(Promise<T> promise, ExecutionContext context) {
-        while (true) {
-            T made = promise.await(env, CHECK_NANOS);
-            if (made != null) {
-                return made;
-            }
-            context.checkCancelled();
-        }
-    }
-
     /// Null where the output is lost.
     private @Nullable HeldRows fetch(StagedQuery query, Output output, ExecutionContext context) {
         HeldRows held = context.workspace().holdRows();
         boolean isWhole = false;
-        FetchedRows rows = new FetchedRows(env, List.of(output), 0, context::checkCancelled);
+        FetchedRows rows = new FetchedRows(env, List.of(output), 0);
         try {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 held.add(row);

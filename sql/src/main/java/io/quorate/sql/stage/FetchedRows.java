@@ -1,6 +1,7 @@
 package io.quorate.sql.stage;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.error.ErrorCode;
@@ -25,17 +26,15 @@ final class FetchedRows implements RowSource {
     private final Env env;
     private final Deque<Output> outputs;
     private final int part;
-    private final Runnable checkCancelled;
     private final Deque<ByteSlice> blocks = new ArrayDeque<>();
     private @Nullable BlockRows block;
     private int nextBlock;
     private @Nullable TaskId missing;
 
-    FetchedRows(Env env, List<Output> outputs, int part, Runnable checkCancelled) {
+    FetchedRows(Env env, List<Output> outputs, int part) {
         this.env = env;
         this.outputs = new ArrayDeque<>(outputs);
         this.part = part;
-        this.checkCancelled = checkCancelled;
     }
 
     @Nullable TaskId missing() {
@@ -70,7 +69,7 @@ final class FetchedRows implements RowSource {
     private StageReply.Rows fetch(Output output) {
         StageRequest request = new StageRequest.Fetch(output.task(), part, nextBlock);
         for (int tries = 1; tries <= UNANSWERED_MAX; tries++) {
-            checkCancelled.run();
+            Cancellation.check();
             CallResult<StageReply> result =
                     env.network().call(output.node(), StageWire.SERVICE, request, CALL_NANOS);
             if (result instanceof CallResult.Answered<StageReply>(StageReply reply)) {
@@ -80,9 +79,10 @@ final class FetchedRows implements RowSource {
                 break;
             }
             if (tries < UNANSWERED_MAX) {
-                env.tasks().sleepNanos(PAUSE_NANOS);
+                Cancellation.sleep(env, PAUSE_NANOS);
             }
         }
+        Cancellation.check();
         missing = output.task();
         throw new QuorateException(
                 ErrorCode.CANNOT_CONNECT_NOW,

@@ -1,5 +1,6 @@
 package io.quorate.sql.stage;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
@@ -30,6 +31,7 @@ final class HostedQuery {
     private final Env env;
     private final Semaphore turns;
     private final Promise<Boolean> end = new Promise<>();
+    private final Cancellation cancellation = new Cancellation();
     private volatile long heardNanos;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -57,6 +59,7 @@ final class HostedQuery {
 
     void end() {
         end.complete(true);
+        cancellation.cancel("the query is not wanted any more");
     }
 
     boolean isOver() {
@@ -114,7 +117,8 @@ final class HostedQuery {
     private void carryOut(Task task, StageRequest.Assignment assignment) {
         turns.acquireUninterruptibly();
         try {
-            StageTask.Result result = new StageTask(around, assignment, end::isDone).run();
+            StageTask.Result result =
+                    cancellation.call(env, new StageTask(around, assignment)::run);
             if (result.output() != null) {
                 around.outputs().increment();
                 keep(task, result.output());
@@ -177,8 +181,7 @@ final class HostedQuery {
                     ? new StageReply.Unknown()
                     : new StageReply.Rows(piece.blocks(), piece.isLast());
         } catch (QuorateException failure) {
-            // Reading for a query that is over is cancelled.
-            if (!isOver()) {
+            if (!isOver() && !Cancellation.isWanted()) {
                 log.warn("an output of {} is lost", request.task(), failure);
             }
             return new StageReply.Unknown();

@@ -3,8 +3,6 @@ package io.quorate.sql.stage;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.Turn;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
@@ -26,15 +24,12 @@ import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out one task, by one thread.
 final class StageTask implements StageCodec.Origins {
     private final Surroundings around;
     private final Assignment assignment;
-    private final BooleanSupplier cancelled;
-    private final Turn turn;
     private final Transaction transaction;
     private final List<FetchedRows> fetched = new ArrayList<>();
 
@@ -55,34 +50,15 @@ final class StageTask implements StageCodec.Origins {
     /// @param output where it is done; close it
     record Result(StageReply reply, @Nullable PartedRows output) {}
 
-    StageTask(Surroundings around, Assignment assignment, BooleanSupplier cancelled) {
+    StageTask(Surroundings around, Assignment assignment) {
         this.around = around;
         this.assignment = assignment;
-        this.cancelled = cancelled;
-        this.turn = new Turn(around.env());
-        this.transaction =
-                around.transactions().readAt(assignment.snapshot(), this::checkCancelled);
-    }
-
-    private void checkCancelled() {
-        if (isCancelled()) {
-            throw new QuorateException(
-                    ErrorCode.QUERY_CANCELED, "the query is not wanted any more");
-        }
-    }
-
-    private boolean isCancelled() {
-        turn.goOn();
-        return cancelled.getAsBoolean();
+        this.transaction = around.transactions().readAt(assignment.snapshot());
     }
 
     Result run() {
         Workspace workspace =
-                new Workspace(
-                        around.memory(),
-                        around.files(),
-                        assignment.memoryBytes(),
-                        this::checkCancelled);
+                new Workspace(around.memory(), around.files(), assignment.memoryBytes());
         PartedRows output = null;
         try {
             PartedRows rows = new PartedRows(workspace.spillable(), assignment.parts());
@@ -110,8 +86,7 @@ final class StageTask implements StageCodec.Origins {
         PhysicalPlan plan =
                 new PhysicalPlan(
                         PhysicalPlan.Kind.SELECT, work.plan(), true, false, List.of(), List.of());
-        ExecutionContext context =
-                ExecutionContext.ofPart(transaction, this::isCancelled, workspace);
+        ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
         try (Execution rows = plan.start(context)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 output.add(hash.of(row), row);
@@ -170,8 +145,7 @@ final class StageTask implements StageCodec.Origins {
                     new FetchedRows(
                             around.env(),
                             assignment.inputs().get(input),
-                            isCopied ? 0 : assignment.part(),
-                            this::checkCancelled);
+                            isCopied ? 0 : assignment.part());
             fetched.add(rows);
             return rows;
         };

@@ -134,8 +134,14 @@ final class StagedQuery implements AutoCloseable {
     }
 
     private void tell(StageRequest request) {
-        // Who does not hear it forgets the query before long.
-        asked.forEach(node -> env.network().call(node, StageWire.SERVICE, request, CALL_NANOS));
+        // Who does not hear it forgets the query before long, and keeps nobody else from hearing
+        // it.
+        for (NodeId node : asked) {
+            env.tasks()
+                    .start(
+                            "telling stages",
+                            () -> env.network().call(node, StageWire.SERVICE, request, CALL_NANOS));
+        }
     }
 
     /// The output of a stage that nobody else makes. Before [#start].

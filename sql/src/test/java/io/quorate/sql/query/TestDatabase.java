@@ -131,8 +131,7 @@ final class TestDatabase {
                 new SystemView.SystemContext(
                         schema(), "quorate", "quorate", List::of, List::of, List::of, 0),
                 () -> hiddenRows++,
-                () -> false,
-                new Workspace(NodeMemory.ofHeap(1), files, 64 << 20, () -> {}),
+                new Workspace(NodeMemory.ofHeap(1), files, 64 << 20),
                 null);
     }
 

@@ -9,7 +9,6 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.QuorateSql;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
-import io.quorate.txn.api.Interruption;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
@@ -48,13 +47,13 @@ final class MemoryStore implements TransactionManager {
     }
 
     @Override
-    public Transaction begin(TransactionOptions options, Interruption interruption) {
+    public Transaction begin(TransactionOptions options) {
         return new MemoryTransaction(
                 tick(), options.autocommit() || options.lockMode() == LockMode.OPTIMISTIC);
     }
 
     @Override
-    public Transaction readAt(Timestamp snapshot, Interruption interruption) {
+    public Transaction readAt(Timestamp snapshot) {
         return new MemoryTransaction(snapshot, true);
     }
 

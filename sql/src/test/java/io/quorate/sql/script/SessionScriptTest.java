@@ -161,6 +161,10 @@ final class SessionScriptTest {
     }
 
     static List<String> answer(Session session, String sql) {
+        return session.attend(() -> carryOut(session, sql));
+    }
+
+    private static List<String> carryOut(Session session, String sql) {
         List<String> lines = new ArrayList<>();
         try {
             List<Session.ScriptStatement> script = session.parseScript(sql);

@@ -50,7 +50,7 @@ class SorterTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void runsAreMergedInOrder(boolean hasKeys) {
-        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES, () -> {});
+        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES);
                 Sorter sorter = new Sorter(workspace, new ByFirst(hasKeys))) {
             sortAndCheck(sorter);
             assertThat(sorter.isOnDisk()).isTrue();
@@ -65,7 +65,7 @@ class SorterTest {
         long[] bytes = new long[2];
         for (int i = 0; i < 2; i++) {
             NodeMemory enough = new NodeMemory(64 << 20, 64 << 20);
-            try (Workspace workspace = new Workspace(enough, files, 32 << 20, () -> {});
+            try (Workspace workspace = new Workspace(enough, files, 32 << 20);
                     Sorter sorter = new Sorter(workspace, new ByFirst(i == 1))) {
                 sortAndCheck(sorter);
                 assertThat(sorter.isOnDisk()).isFalse();
@@ -94,7 +94,7 @@ class SorterTest {
 
     @Test
     void heldRowsAreFoundByTheirPlace() {
-        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES, () -> {})) {
+        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES)) {
             HeldRows rows = workspace.holdRows();
             for (long i = 0; i < ROWS; i++) {
                 rows.add(new Object[] {i, "row " + i});
@@ -111,7 +111,7 @@ class SorterTest {
     @Test
     void aFullDiskEndsTheQueryOnly() {
         disk.limitBytes((256L << 20) + (1 << 20));
-        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES, () -> {})) {
+        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES)) {
             HeldRows rows = workspace.holdRows();
             assertThatThrownBy(
                             () -> {
@@ -128,7 +128,7 @@ class SorterTest {
 
     @Test
     void rotInAFileIsFound() throws IOException {
-        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES, () -> {})) {
+        try (Workspace workspace = new Workspace(memory, files, QUOTA_BYTES)) {
             HeldRows rows = workspace.holdRows();
             for (long i = 0; i < ROWS; i++) {
                 rows.add(new Object[] {i, "row " + i});

@@ -1,6 +1,8 @@
 package io.quorate.tso.batch;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -10,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// after the call, together with everybody else who came before it began. So one quorum round confirms
 /// leadership for all waiting requests, and one request fetches timestamps for all waiting threads.
 ///
-/// There is no thread of its own: the first to join a round runs it, once the round before has ended.
+/// There is no thread of its own: the first to join a round runs it, once the round before has ended. Only if his work
+/// is cancelled does a thread take his place, for the others still want the result.
 public final class SharedRounds<R> {
+    private final Env env;
     private final Round<R> round;
     private final int callersMax;
     private final ReentrantLock lock = new ReentrantLock();
@@ -21,7 +25,7 @@ public final class SharedRounds<R> {
 
     private Promise<Boolean> lastEnded = Promise.completed(true);
 
-    /// The work. It ends in bounded time and says in its result what went wrong.
+    /// The work. It ends in bounded time, says in its result what went wrong, and may be done twice.
     public interface Round<R> {
         R run(int callers);
     }
@@ -29,13 +33,15 @@ public final class SharedRounds<R> {
     /// A caller's part: the common result, and which of the callers it was, from 0.
     public record Share<R>(R result, int position) {}
 
-    public SharedRounds(int callersMax, Round<R> round) {
+    public SharedRounds(Env env, int callersMax, Round<R> round) {
         Check.that(callersMax > 0, "a round takes at least one caller");
         this.callersMax = callersMax;
         this.round = round;
+        this.env = env;
     }
 
-    public Share<R> join() {
+    /// Null if the caller's work was cancelled first.
+    public @Nullable Share<R> join() {
         Gathering<R> mine;
         int position;
         lock.lock();
@@ -55,19 +61,28 @@ public final class SharedRounds<R> {
         if (position == 0) {
             run(mine);
         }
-        Optional<R> result = mine.result.await();
+        Optional<R> result = mine.result.awaitUnlessCancelled();
+        if (result == null) {
+            return null;
+        }
         return new Share<>(
                 Check.present(result.orElse(null), "a shared round ends with a result"), position);
     }
 
     private void run(Gathering<R> mine) {
-        mine.previousEnded.await();
+        Optional<R> result = Optional.empty();
         try {
-            mine.result.complete(Optional.of(round.run(close(mine))));
+            if (mine.previousEnded.awaitUnlessCancelled() != null) {
+                result = Optional.of(round.run(close(mine)));
+            }
         } finally {
-            // After a failure in the round nobody is left waiting; a second completion is ignored.
-            mine.result.complete(Optional.empty());
-            mine.ended.complete(true);
+            if (Cancellation.isWanted()) {
+                env.tasks().start("shared-round", () -> run(mine));
+            } else {
+                // Also after a failure in the round nobody is left waiting.
+                mine.result.complete(result);
+                mine.ended.complete(true);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.txn.buffer;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -169,6 +170,7 @@ public final class MutationBuffer {
         int to = end == null ? order.size() : order.countBelow(end);
         List<OwnRow> rows = new ArrayList<>(to - from);
         for (int newest : order.writes(from, to)) {
+            Cancellation.step();
             int write = shown(newest);
             if (write != WriteLog.NONE) {
                 rows.add(new OwnRow(log.key(write), log.value(write)));

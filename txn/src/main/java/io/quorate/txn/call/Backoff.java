@@ -1,6 +1,7 @@
 package io.quorate.txn.call;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 
 /// Pauses that double from one try to the next, each somewhere between half and the whole of its
@@ -22,11 +23,12 @@ public final class Backoff {
         pause(Long.MAX_VALUE);
     }
 
-    /// Pauses no longer than `mostNanos`.
+    /// Pauses no longer than `mostNanos`. Throws QUERY_CANCELED where there is to be no further try.
     public void pause(long mostNanos) {
         long half = nextNanos / 2;
         long nanos = half + (long) (env.random().nextDouble() * half);
         nextNanos = Math.min(maxNanos, nextNanos * 2);
-        env.tasks().sleepNanos(Math.max(1, Math.min(nanos, mostNanos)));
+        Cancellation.sleep(env, Math.max(1, Math.min(nanos, mostNanos)));
+        Cancellation.check();
     }
 }

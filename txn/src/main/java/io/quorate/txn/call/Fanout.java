@@ -1,5 +1,6 @@
 package io.quorate.txn.call;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import java.util.ArrayList;
@@ -29,13 +30,15 @@ public final class Fanout {
             env.tasks()
                     .start(
                             name,
-                            () -> {
-                                try {
-                                    drain(slots, next);
-                                } finally {
-                                    end.complete(true);
-                                }
-                            });
+                            Cancellation.shared(
+                                    env,
+                                    () -> {
+                                        try {
+                                            drain(slots, next);
+                                        } finally {
+                                            end.complete(true);
+                                        }
+                                    }));
         }
         drain(slots, next);
         ended.forEach(Promise::await);

@@ -2,6 +2,7 @@ package io.quorate.txn.call;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -87,6 +88,7 @@ public final class RegionCalls {
             }
             bytes += size.bytes(item);
             last = next;
+            Cancellation.step();
         }
         if (begin < items.size()) {
             batches.add(items.subList(begin, items.size()));
@@ -154,8 +156,11 @@ public final class RegionCalls {
         return first;
     }
 
-    /// The error for a region that does not answer.
+    /// The error for a region that does not answer, or was not waited for.
     public static QuorateException unavailable(@Nullable ByteSlice key, String why) {
+        if (Cancellation.isWanted()) {
+            return Cancellation.error();
+        }
         return new QuorateException(
                         ErrorCode.CANNOT_CONNECT_NOW,
                         "the region of key " + key + " does not answer")

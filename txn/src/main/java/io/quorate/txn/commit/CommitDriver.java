@@ -2,6 +2,7 @@ package io.quorate.txn.commit;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
@@ -79,29 +80,36 @@ final class CommitDriver {
         this.backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
     }
 
+    /// A cancel is one more reason why it cannot go on: where it may be committed, the primary is asked all the same.
     CommitOutcome run() {
         if (plan.ageMillis().getAsLong() > KeepAlive.AGE_MILLIS_MAX) {
             machine.refused(new AbortReason.RolledBack("it is older than an hour"));
         }
         while (true) {
-            switch (machine.next()) {
-                case Step.PrewriteAtOnce() -> prewriteAtOnce();
-                case Step.Prewrite() -> prewrite();
-                case Step.DrawTimestamp() -> draw();
-                case Step.CommitPrimary(Timestamp commit) -> commitPrimary(commit);
-                case Step.EndPrimary() -> endPrimary();
-                case Step.Finish(CommitOutcome outcome) -> {
-                    return outcome;
+            try {
+                switch (machine.next()) {
+                    case Step.PrewriteAtOnce() -> prewriteAtOnce();
+                    case Step.Prewrite() -> prewrite();
+                    case Step.DrawTimestamp() -> draw();
+                    case Step.CommitPrimary(Timestamp commit) -> commitPrimary(commit);
+                    case Step.EndPrimary() -> Cancellation.ignore(this::endPrimary);
+                    case Step.Finish(CommitOutcome outcome) -> {
+                        return outcome;
+                    }
                 }
+            } catch (QuorateException error) {
+                machine.refused(new AbortReason.Failed(error));
             }
         }
     }
 
-    /// After a commit: the keys that may still have locks, in order.
+    /// After a commit: whether some keys may still have locks.
+    boolean hasKeysToCommit() {
+        return mayHavePrewritten && committed.size() < plan.mutations().size();
+    }
+
+    /// These keys, in order.
     List<ByteSlice> keysToCommit() {
-        if (!mayHavePrewritten) {
-            return List.of();
-        }
         List<ByteSlice> rest = new ArrayList<>(plan.keys());
         rest.removeAll(new HashSet<>(committed));
         return rest;
@@ -143,7 +151,7 @@ final class CommitDriver {
         open.forEach(batch -> work.add(() -> prewriteBatch(batch)));
         List<PrewriteResult> results = Fanout.all(env, "prewrite", work);
         Timestamp minCommit = Timestamp.ZERO;
-        List<Mutation> again = new ArrayList<>();
+        List<List<Mutation>> again = new ArrayList<>();
         AbortReason refusal = null;
         for (int i = 0; i < results.size(); i++) {
             switch (results.get(i)) {
@@ -157,8 +165,7 @@ final class CommitDriver {
                         refusal = moreDefinite(refusal, reason);
                 case PrewriteResult.Unanswered(String why) ->
                         refusal = moreDefinite(refusal, new AbortReason.Unreachable(why));
-                case PrewriteResult.Regroup() -> again.addAll(open.get(i));
-                case PrewriteResult.GivenUp() -> again.addAll(open.get(i));
+                case PrewriteResult.Regroup(), PrewriteResult.GivenUp() -> again.add(open.get(i));
             }
         }
         if (refusal != null) {
@@ -170,11 +177,14 @@ final class CommitDriver {
             machine.prewritten(leastCommit);
         } else {
             backoff.pause();
-            open = batches(again);
+            open = batches(again.stream().flatMap(List::stream).toList());
         }
     }
 
     private PrewriteResult prewriteBatch(List<Mutation> view) {
+        if (prewriter.isGivenUp()) {
+            return new PrewriteResult.GivenUp();
+        }
         List<Mutation> batch = List.copyOf(view);
         PrewriteResult result = prewriter.prewrite(batch, false);
         for (int i = 1; i < UNANSWERED_MAX && result instanceof PrewriteResult.Unanswered; i++) {
@@ -191,17 +201,11 @@ final class CommitDriver {
     }
 
     private void draw() {
-        Timestamp timestamp;
-        try {
-            timestamp = oracle.next();
-            if (timestamp.isAfter(plan.limit().latest())) {
-                plan.limit().extend();
-            }
-            machine.mayCommitUntil(plan.limit().latest());
-        } catch (QuorateException error) {
-            machine.refused(new AbortReason.Failed(error));
-            return;
+        Timestamp timestamp = oracle.next();
+        if (timestamp.isAfter(plan.limit().latest())) {
+            plan.limit().extend();
         }
+        machine.mayCommitUntil(plan.limit().latest());
         machine.drawn(timestamp);
     }
 

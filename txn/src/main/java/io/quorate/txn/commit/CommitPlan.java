@@ -2,10 +2,10 @@ package io.quorate.txn.commit;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.ListView;
-import io.quorate.txn.lock.Patience;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /// @param forUpdate the latest for-update timestamp of its locks; the start where it has none
 /// @param locked whether it holds pessimistic locks
 /// @param limit the end of the schema lease
-/// @param patience how long to wait for others' locks
+/// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
 /// @param ageMillis how old the transaction is
 public record CommitPlan(
         Timestamp start,
@@ -25,7 +25,7 @@ public record CommitPlan(
         Timestamp forUpdate,
         boolean locked,
         CommitLimit limit,
-        Patience patience,
+        long lockTimeoutMillis,
         LongSupplier ageMillis) {
     public CommitPlan {
         boolean primaryMutated = false;
@@ -36,6 +36,7 @@ public record CommitPlan(
             Check.that(
                     last == null || last.compareTo(key) < 0, "each key is mutated once, in order");
             last = key;
+            Cancellation.step();
         }
         Check.that(primaryMutated, "the primary is one of the mutated keys");
     }

@@ -1,6 +1,7 @@
 package io.quorate.txn.commit;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionRequest;
@@ -53,7 +54,7 @@ public final class Committer {
         this.unknown = env.metrics().counter("quorate_txn_unknown_total");
     }
 
-    /// Commits. Blocks until the outcome is known, or cannot be found out.
+    /// Commits. Blocks until the outcome is known, or cannot be found out. Throws only before anything was sent.
     public CommitOutcome commit(CommitPlan plan) {
         Prewriter prewriter = new Prewriter(calls, resolver, detector, plan);
         CommitDriver driver = new CommitDriver(calls, oracle, keepAlive, prewriter, plan);
@@ -62,11 +63,12 @@ public final class Committer {
         switch (outcome) {
             case CommitOutcome.Committed(Timestamp commit) -> {
                 committed.increment();
-                List<ByteSlice> rest = driver.keysToCommit();
-                if (rest.isEmpty()) {
+                if (!driver.hasKeysToCommit()) {
                     committedAtOnce.increment();
                 } else {
-                    inBackground("commit-rest", () -> commitRest(plan.start(), commit, rest));
+                    inBackground(
+                            "commit-rest",
+                            () -> commitRest(plan.start(), commit, driver.keysToCommit()));
                 }
             }
             case CommitOutcome.Aborted _ -> {
@@ -108,11 +110,11 @@ public final class Committer {
 
     /// Rolls back what was prewritten, the primary first: its record decides.
     private void rollBack(Timestamp start, ByteSlice primary, List<ByteSlice> keys) {
-        List<ByteSlice> others = new ArrayList<>(keys);
-        others.remove(primary);
         inBackground(
                 "roll-back",
                 () -> {
+                    List<ByteSlice> others = new ArrayList<>(keys);
+                    others.remove(primary);
                     Delivery decided =
                             calls.deliver(
                                     List.of(primary),
@@ -147,7 +149,8 @@ public final class Committer {
                         name,
                         () -> {
                             try {
-                                Delivery delivery = work.run();
+                                // Nobody cancels it, but it takes turns with others.
+                                Delivery delivery = new Cancellation().call(env, work::run);
                                 if (!(delivery instanceof Delivery.Done)) {
                                     log.info("left to others task={} result={}", name, delivery);
                                 }

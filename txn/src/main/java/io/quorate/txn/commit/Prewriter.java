@@ -41,6 +41,10 @@ final class Prewriter {
         this.plan = plan;
     }
 
+    boolean isGivenUp() {
+        return givenUp;
+    }
+
     void giveUp() {
         givenUp = true;
     }
@@ -48,7 +52,8 @@ final class Prewriter {
     /// Prewrites, as long as it takes to get past others' locks.
     PrewriteResult prewrite(List<Mutation> mutations, boolean onePhase) {
         Backoff backoff = new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
-        try (LockWait wait = new LockWait(calls.env(), detector, plan.start(), plan.patience())) {
+        try (LockWait wait =
+                new LockWait(calls.env(), detector, plan.start(), plan.lockTimeoutMillis())) {
             while (!givenUp) {
                 PrewriteResult result = tryOnce(mutations, onePhase, wait, backoff);
                 if (result != null) {

@@ -2,6 +2,7 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
@@ -127,7 +128,7 @@ public final class LockResolver {
             if (other == null) {
                 break;
             }
-            other.await();
+            Cancellation.await(other);
             Decision decision = decided.get(met.start());
             if (decision != null) {
                 return new Asked.Decided(decision);

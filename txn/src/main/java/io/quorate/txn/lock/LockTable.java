@@ -5,7 +5,6 @@ import io.quorate.common.check.Check;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.buffer.KeyNumbers;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -50,14 +49,9 @@ public final class LockTable {
         return held.keys();
     }
 
-    /// Every key that may bear a lock, in their order.
-    public List<ByteSlice> all() {
-        if (perhaps.isEmpty()) {
-            return held();
-        }
-        SortedSet<ByteSlice> keys = new TreeSet<>(held());
-        keys.addAll(perhaps);
-        return new ArrayList<>(keys);
+    /// The keys whose locking was asked for without an answer, in their order.
+    public List<ByteSlice> perhaps() {
+        return List.copyOf(perhaps);
     }
 
     public boolean mayHaveIn(KeyRange range) {

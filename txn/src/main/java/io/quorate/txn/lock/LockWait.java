@@ -1,5 +1,6 @@
 package io.quorate.txn.lock;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -29,24 +30,25 @@ public final class LockWait implements AutoCloseable {
     private final Env env;
     private final DetectorNode detector;
     private final Timestamp waiter;
-    private final Patience patience;
+    private final long timeoutMillis;
     private long startedNanos;
     private boolean started;
     private long sliceMillis = FIRST_SLICE_MILLIS;
     private boolean registered;
 
-    public LockWait(Env env, DetectorNode detector, Timestamp waiter, Patience patience) {
+    public LockWait(Env env, DetectorNode detector, Timestamp waiter, long timeoutMillis) {
         this.env = env;
         this.detector = detector;
         this.waiter = waiter;
-        this.patience = patience;
+        this.timeoutMillis = timeoutMillis;
     }
 
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
-    /// give way, LOCK_NOT_AVAILABLE if its time is up, and what the interruption throws.
+    /// give way, LOCK_NOT_AVAILABLE if its time is up, and QUERY_CANCELED.
     public long nextSliceMillis(LockInfo lock) {
-        patience.interruption().check();
-        long timeoutMillis = patience.timeoutMillis();
+        if (Cancellation.isWanted()) {
+            throw Cancellation.error();
+        }
         long now = env.clock().nanos();
         if (!started) {
             started = true;

@@ -1,11 +1,11 @@
 package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
-import io.quorate.txn.api.Interruption;
 import io.quorate.txn.api.Transaction.Effort;
 import io.quorate.txn.api.Transaction.Piece;
 import io.quorate.txn.api.Transaction.Program;
@@ -28,7 +28,7 @@ public final class ProgramPieces implements ProgramCursor {
     private static final int FIRST_KEYS = 1_024;
 
     /// What a region does for one request. It takes some ten milliseconds, longer where a program computes
-    /// much for each row, and that is how long a reader that gave up may keep it busy.
+    /// much for each row.
     private static final int KEYS_MAX = 32_768;
 
     /// The same where one result for all of a region is wanted: some tenths of a second.
@@ -37,12 +37,14 @@ public final class ProgramPieces implements ProgramCursor {
     private static final int PARTS = 8;
     private static final int PARTS_AT_ONCE = 4;
     private static final long AHEAD_BYTES_MAX = 4L << 20;
-    private static final long CHECK_NANOS = 20_000_000L;
+    private static final long WAIT_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final SnapshotReader reader;
-    private final Interruption interruption;
     private final Program program;
+
+    /// Ends what is under way.
+    private final Cancellation closing = new Cancellation();
 
     /// What no part is made of yet. Used by the caller alone.
     private final Deque<KeyRange> ranges;
@@ -56,7 +58,6 @@ public final class ProgramPieces implements ProgramCursor {
     private final Set<RegionId> regions = new TreeSet<>();
     private int requests;
     private long resultBytes;
-    private boolean isClosed;
 
     /// Completed when the first part has something new.
     private Promise<Boolean> news = new Promise<>();
@@ -75,15 +76,9 @@ public final class ProgramPieces implements ProgramCursor {
     }
 
     /// @param ranges in order, without overlaps
-    public ProgramPieces(
-            Env env,
-            SnapshotReader reader,
-            Interruption interruption,
-            List<KeyRange> ranges,
-            Program program) {
+    public ProgramPieces(Env env, SnapshotReader reader, List<KeyRange> ranges, Program program) {
         this.env = env;
         this.reader = reader;
-        this.interruption = interruption;
         this.program = program;
         this.ranges = new ArrayDeque<>(ranges);
         this.ranges.removeIf(KeyRange::isEmpty);
@@ -121,8 +116,8 @@ public final class ProgramPieces implements ProgramCursor {
             } finally {
                 lock.unlock();
             }
-            if (awaited.await(env, CHECK_NANOS) == null) {
-                interruption.check();
+            if (awaited.await(env, WAIT_NANOS) == null) {
+                Cancellation.check();
             }
         }
     }
@@ -193,7 +188,7 @@ public final class ProgramPieces implements ProgramCursor {
             boolean hasRoom = part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE;
             if (!part.isRunning && part.rest != null && part.failure == null && hasRoom) {
                 part.isRunning = true;
-                env.tasks().start("run-program", () -> work(part));
+                env.tasks().start("run-program", () -> closing.run(env, () -> work(part)));
             }
         }
     }
@@ -248,7 +243,7 @@ public final class ProgramPieces implements ProgramCursor {
             part.rest = run.rest();
             boolean goesOn =
                     run.rest() != null
-                            && !isClosed
+                            && !closing.isCancelled()
                             && part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE;
             part.isRunning = goesOn;
             news.complete(true);
@@ -281,7 +276,7 @@ public final class ProgramPieces implements ProgramCursor {
     public void close() {
         lock.lock();
         try {
-            isClosed = true;
+            closing.cancel("no more rows are wanted");
             parts.clear();
             ranges.clear();
         } finally {

@@ -2,6 +2,7 @@ package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -87,7 +88,9 @@ public final class SnapshotCursor implements RowCursor {
                 return null;
             }
             SnapshotReader.Page fetched =
-                    ahead == null ? reader.page(rest, reverse, pageRows) : ahead.await().page();
+                    ahead == null
+                            ? reader.page(rest, reverse, pageRows)
+                            : Cancellation.await(ahead).page();
             page = fetched.rows();
             rest = fetched.rest();
             pageAt = 0;

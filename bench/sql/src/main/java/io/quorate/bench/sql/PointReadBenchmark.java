@@ -19,11 +19,15 @@ public class PointReadBenchmark extends SqlBenchmark {
     @Benchmark
     public ByteSlice prepared() {
         ByteSlice key = ByteSlice.utf8(Integer.toString(nextAccount()));
-        return read(byKey, List.of(key), new boolean[1]);
+        return session.attend(() -> read(byKey, List.of(key), new boolean[1]));
     }
 
     @Benchmark
     public ByteSlice text() {
+        return session.attend(this::readByText);
+    }
+
+    private ByteSlice readByText() {
         List<Session.ScriptStatement> script = session.parseScript(QUERY + nextAccount());
         session.expectSync();
         return read(session.prepare(script.getFirst()), List.of(), new boolean[0]);

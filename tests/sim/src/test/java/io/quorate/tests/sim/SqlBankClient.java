@@ -1,5 +1,8 @@
 package io.quorate.tests.sim;
 
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimRandom;
 import io.quorate.tests.sim.BankBook.Told;
@@ -13,17 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// Moves money and counts it in SQL, in one session of one node.
 final class SqlBankClient {
     private static final long AMOUNT_MAX = 10;
+    private static final double CANCEL_PROBABILITY = 0.3;
     private static final List<String> BEGINNINGS =
             List.of("BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ");
     private static final List<String> MODES = List.of("pessimistic", "optimistic");
 
+    private final Env env;
     private final SqlConversation sql;
     private final String name;
     private final SimRandom random;
     private final BankBook book;
     private int transfers;
 
-    SqlBankClient(SqlConversation sql, String name, SimRandom random, BankBook book) {
+    SqlBankClient(Env env, SqlConversation sql, String name, SimRandom random, BankBook book) {
+        this.env = env;
         this.sql = sql;
         this.name = name;
         this.random = random;
@@ -118,14 +124,14 @@ final class SqlBankClient {
                 add(transfer.from(), -transfer.amount());
                 add(transfer.to(), transfer.amount());
             }
-            sql.execute(
+            change(
                     "INSERT INTO ledger VALUES ('%s', %d, %d, %d)"
                             .formatted(
                                     transfer.id(),
                                     transfer.from(),
                                     transfer.to(),
                                     transfer.amount()));
-            sql.execute("COMMIT");
+            execute("COMMIT");
             return new Told.Committed();
         } catch (QuorateException error) {
             sql.rollback();
@@ -138,7 +144,7 @@ final class SqlBankClient {
     }
 
     private void moveAtOnce(Transfer transfer) {
-        sql.execute(
+        change(
                 "UPDATE account SET balance = balance + CASE id WHEN %d THEN %d ELSE %d END WHERE id IN (%1$d, %4$d)"
                         .formatted(
                                 transfer.from(),
@@ -148,9 +154,48 @@ final class SqlBankClient {
     }
 
     private void add(int account, long amount) {
-        sql.execute(
+        change(
                 "UPDATE account SET balance = balance + (%d) WHERE id = %d"
                         .formatted(amount, account));
+    }
+
+    /// Sometimes behind a savepoint, to go on from there if it is cancelled.
+    private void change(String statement) {
+        if (random.chance(0.5)) {
+            execute(statement);
+            return;
+        }
+        sql.execute("SAVEPOINT s");
+        try {
+            execute(statement);
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.QUERY_CANCELED) {
+                throw error;
+            }
+            sql.execute("ROLLBACK TO s");
+            sql.execute(statement);
+        }
+    }
+
+    /// Sometimes with a cancel, at any moment from some microseconds to a second later.
+    private void execute(String statement) {
+        Promise<Boolean> ended = new Promise<>();
+        if (random.chance(CANCEL_PROBABILITY)) {
+            long nanos = random.between(1, 1L << random.between(17, 30));
+            env.tasks()
+                    .start(
+                            "cancel",
+                            () -> {
+                                if (ended.await(env, nanos) == null) {
+                                    sql.cancel();
+                                }
+                            });
+        }
+        try {
+            sql.execute(statement);
+        } finally {
+            ended.complete(true);
+        }
     }
 
     private long sum(String query) {

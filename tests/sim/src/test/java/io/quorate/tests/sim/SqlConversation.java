@@ -18,6 +18,10 @@ final class SqlConversation implements AutoCloseable {
     /// Carries out one statement and returns its rows; after an error the session is at its sync
     /// point, perhaps in a failed transaction.
     List<@Nullable Object[]> execute(String sql) {
+        return session.attend(() -> carryOut(sql));
+    }
+
+    private List<@Nullable Object[]> carryOut(String sql) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         try (Portal portal =
                 session.bind(session.prepare(sql, new int[0]), List.of(), new boolean[0])) {

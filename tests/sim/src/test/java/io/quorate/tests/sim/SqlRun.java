@@ -145,6 +145,6 @@ final class SqlRun implements AutoCloseable {
 
     private SqlBankClient client(Cluster.Node node, String name) {
         return new SqlBankClient(
-                engines.converse(node), name, world.random("sql client " + name), book);
+                node.env(), engines.converse(node), name, world.random("sql client " + name), book);
     }
 }

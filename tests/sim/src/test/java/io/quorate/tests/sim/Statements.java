@@ -39,6 +39,7 @@ final class Statements {
                     ErrorCode.DEADLOCK_DETECTED,
                     ErrorCode.LOCK_NOT_AVAILABLE,
                     ErrorCode.SNAPSHOT_TOO_OLD,
+                    ErrorCode.QUERY_CANCELED,
                     ErrorCode.CANNOT_CONNECT_NOW);
 
     private Statements() {}

@@ -13,7 +13,7 @@ import java.util.List;
 final class UnansweredRun {
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FORGETTING_MAX = Duration.ofSeconds(60);
-    private static final Duration CANCELLING_MAX = Duration.ofSeconds(5);
+    private static final Duration CANCELLING_MAX = Duration.ofMillis(20);
     private static final NodeId GATEWAY = Cluster.NODES.getFirst();
     private static final List<NodeId> OTHERS = Cluster.NODES.subList(1, Cluster.NODES.size());
 

@@ -1,0 +1,171 @@
+package io.quorate.common.env;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The wish that some work ends. It holds for all that a thread does inside [#run], through every layer, and for the
+/// handlers of the calls that it makes to other nodes: no layer can forget to hand it on.
+///
+/// Once it is there:
+/// - [Promise#await(Env, long)], [Network#call] and [#sleep] end as if their time had passed. So a cancel shows only
+///   where a failure could, and no protocol needs a state for it;
+/// - [#check], [#step] and [#await] throw QUERY_CANCELED. Whoever tries again after a wait asks one of them, or
+///   [#isWanted].
+///
+/// Threads that are started meanwhile know nothing of it, unless it is [shared][#shared] with them: cleaning up goes on.
+public final class Cancellation {
+    private static final int STEPS_PER_CHECK = 32;
+
+    private static final ScopedValue<Work> WORK = ScopedValue.newInstance();
+
+    private static final Work UNSTOPPABLE = new Work(new Cancellation(), null);
+
+    private final Promise<String> reason = new Promise<>();
+
+    /// What one thread does under a cancellation. Owned by that thread.
+    private static final class Work {
+        private final Cancellation cancellation;
+        private final @Nullable Turn turn;
+        private int steps;
+
+        Work(Cancellation cancellation, @Nullable Turn turn) {
+            this.cancellation = cancellation;
+            this.turn = turn;
+        }
+    }
+
+    /// From any thread, for good; the first call counts.
+    ///
+    /// @param message of the error that the work ends with
+    public void cancel(String message) {
+        reason.complete(message);
+    }
+
+    public boolean isCancelled() {
+        return reason.isDone();
+    }
+
+    /// Does work that this cancellation ends, and no other that held before.
+    public void run(Env env, Runnable body) {
+        ScopedValue.where(WORK, new Work(this, new Turn(env))).run(body);
+    }
+
+    /// As [#run], for work with a result.
+    public <T> T call(Env env, Supplier<T> body) {
+        return ScopedValue.where(WORK, new Work(this, new Turn(env))).call(body::get);
+    }
+
+    /// Does work that nothing ends.
+    public static void ignore(Runnable body) {
+        ScopedValue.where(WORK, UNSTOPPABLE).run(body);
+    }
+
+    /// A body for another thread, which ends when the work of the calling one does.
+    public static Runnable shared(Env env, Runnable body) {
+        Work work = work();
+        return work == UNSTOPPABLE ? body : () -> work.cancellation.run(env, body);
+    }
+
+    /// Whether the calling thread's work is to end.
+    public static boolean isWanted() {
+        return work().cancellation.isCancelled();
+    }
+
+    /// Throws QUERY_CANCELED if the calling thread's work is to end. Who has computed for long lets others have their
+    /// [Turn] here, and one of them may be who wants to stop him.
+    public static void check() {
+        Work work = work();
+        if (work.turn != null && !work.cancellation.isCancelled()) {
+            work.turn.goOn();
+        }
+        if (work.cancellation.isCancelled()) {
+            throw error();
+        }
+    }
+
+    /// What the calling thread's work ends with, once that [is wanted][#isWanted].
+    public static QuorateException error() {
+        return new QuorateException(
+                ErrorCode.QUERY_CANCELED,
+                Check.present(work().cancellation.reason.peek(), "the work was cancelled"));
+    }
+
+    /// As [#check], cheap enough for each row: it seldom looks at the clock.
+    public static void step() {
+        Work work = work();
+        if (work != UNSTOPPABLE
+                && (++work.steps % STEPS_PER_CHECK == 0 || work.cancellation.isCancelled())) {
+            check();
+        }
+    }
+
+    /// Waits that long, or until the calling thread's work is to end.
+    public static void sleep(Env env, long nanos) {
+        new Promise<Boolean>().await(env, nanos);
+    }
+
+    /// Waits for a value however long it takes; throws QUERY_CANCELED if the calling thread's work is to end first.
+    public static <T> T await(Promise<T> promise) {
+        T value = promise.awaitUnlessCancelled();
+        if (value == null) {
+            throw error();
+        }
+        return value;
+    }
+
+    /// Has work done that must not be left half done, and throws what that throws. A cancel ends only the waiting
+    /// for it: false then, and nobody hears how it ends.
+    public static boolean seeThrough(Env env, String name, Runnable body) {
+        if (work() == UNSTOPPABLE) {
+            body.run();
+            return true;
+        }
+        Promise<Optional<RuntimeException>> end = new Promise<>();
+        env.tasks()
+                .start(
+                        name,
+                        () -> {
+                            try {
+                                body.run();
+                                end.complete(Optional.empty());
+                            } catch (QuorateException failure) {
+                                end.complete(Optional.of(failure));
+                            } catch (RuntimeException | Error broken) {
+                                end.complete(
+                                        Optional.of(
+                                                new IllegalStateException(
+                                                        name + " broke off", broken)));
+                                throw broken;
+                            }
+                        });
+        Optional<RuntimeException> failure = end.awaitUnlessCancelled();
+        if (failure != null && failure.isPresent()) {
+            throw failure.get();
+        }
+        return failure != null;
+    }
+
+    /// From now until [#endWait], a cancel unparks the calling thread.
+    static void beginWait() {
+        Work work = work();
+        if (work != UNSTOPPABLE) {
+            work.cancellation.reason.enlist();
+        }
+    }
+
+    static void endWait() {
+        Work work = work();
+        if (work.turn != null) {
+            work.cancellation.reason.delist();
+            work.turn.begin();
+        }
+    }
+
+    private static Work work() {
+        return WORK.orElse(UNSTOPPABLE);
+    }
+}

@@ -1,0 +1,29 @@
+package io.quorate.tests.sim;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+class CancelSimTest {
+    @Test
+    void aTransactionGoesOnAfterACancelledSchemaChange() {
+        new SeedRunner("CancelSimTest#aTransactionGoesOnAfterACancelledSchemaChange", 4)
+                .oneAtATime()
+                .run(WaitingRun::goOnWithoutTheIndex);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> whateverAStatementWaitsForItEndsAtOnce() {
+        return Stream.of(WaitingRun.Wait.values())
+                .map(wait ->
+                        DynamicTest.dynamicTest(
+                                wait.name(),
+                                () ->
+                                        new SeedRunner(
+                                                        "CancelSimTest#whateverAStatementWaitsForItEndsAtOnce",
+                                                        4)
+                                                .oneAtATime()
+                                                .run(seed -> WaitingRun.run(seed, wait))));
+    }
+}
