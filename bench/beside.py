@@ -8,9 +8,9 @@ import sys
 import threading
 import time
 
-from cancel import STATEMENTS, Connection
+from cancel import CASES, Connection
 
-LARGE = [STATEMENTS[name] for name in ("sort", "grouped by a million", "window", "join of three tables, grouped")]
+LARGE = [CASES[name].statement for name in ("sort", "grouped by a million", "window", "join of three tables, grouped")]
 
 
 class Crowd:
@@ -32,13 +32,10 @@ class Crowd:
         connection = Connection(self.port)
         turn = 0
         while not self.is_over.is_set():
-            connection.send(LARGE[turn % len(LARGE)])
+            taken = connection.cancel_after(LARGE[turn % len(LARGE)], 0.15)
             turn += 1
-            time.sleep(0.15)
-            start = time.perf_counter()
-            connection.cancel()
-            if connection.finish() == "57014":
-                self.cancels.append(1000 * (time.perf_counter() - start))
+            if taken is not None:
+                self.cancels.append(taken)
 
 
 def row(name, taken):

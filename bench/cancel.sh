@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# How long does a cancel take, of joins, sorts, changes and more over a million rows, at any moment of their run?
+# How long does a cancel take, of joins, sorts, changes of a million rows and of waits, at any moment of their run?
 # And how long do it and a read by key take beside six large queries?
 #
-#   bench/cancel.sh                  9 statements, 25 cancels each: about 6 minutes
+#   bench/cancel.sh                  18 statements, 20 cancels each: about 9 minutes
+#   bench/cancel.sh sort waiting     those with one of these words in their names
 #
 # Needs psql, python3, and Maven for the build. Prints two Markdown tables.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . bench/servers.sh
-export QUORATE_HEAP=${QUORATE_HEAP-2g} # all of it from the start, as servers have it
 
 start_quorate
 psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$q_port" -U quorate -d quorate <<'P'
@@ -23,4 +23,4 @@ insert into fact
 analyze;
 P
 python3 bench/beside.py "$q_port" 6 20
-python3 bench/cancel.py "$q_port" "${TIMES:-25}"
+python3 bench/cancel.py "$q_port" "${TIMES:-20}" "$@"
