@@ -23,30 +23,25 @@ public final class HeldLocks {
     private final Map<ByteSlice, LockRecord> locks = new ConcurrentHashMap<>();
     private final LongSupplier clock;
 
-    /// Until when nothing is taken, by the clock; only meant while `isShut`.
+    /// Until when nothing is taken, by the clock.
     private volatile long shutUntilNanos;
-
-    private volatile boolean isShut;
 
     /// @param clock in nanoseconds
     public HeldLocks(LongSupplier clock) {
         this.clock = clock;
+        shutUntilNanos = clock.getAsLong();
     }
 
     /// Takes no new keys for a while: what is locked then is to outlive the leader.
     public void shutFor(long nanos) {
         shutUntilNanos = clock.getAsLong() + nanos;
-        isShut = true;
     }
 
     /// What becomes of a key's lock here; null: it goes.
     public record Change(ByteSlice key, @Nullable LockRecord lock) {}
 
     public boolean hasRoomFor(int keys) {
-        if (isShut && shutUntilNanos - clock.getAsLong() <= 0) {
-            isShut = false;
-        }
-        return !isShut && locks.size() + keys <= KEYS_MAX;
+        return shutUntilNanos - clock.getAsLong() <= 0 && locks.size() + keys <= KEYS_MAX;
     }
 
     public @Nullable LockRecord get(ByteSlice key) {
