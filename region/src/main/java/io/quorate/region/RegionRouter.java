@@ -7,6 +7,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
@@ -120,6 +121,7 @@ public final class RegionRouter implements RegionClient {
         private boolean mayHaveRun;
 
         private boolean bringsData;
+        private boolean commitsAtOnce;
 
         /// Those that could not help, since the last pause.
         private final List<NodeId> helpless = new ArrayList<>(0);
@@ -157,7 +159,10 @@ public final class RegionRouter implements RegionClient {
                         switch (answered.reply()) {
                             case RegionReply.Answer answer -> {
                                 cache.learnLeader(route.region(), target);
-                                yield new Next.End(new SendResult.Answered(answer));
+                                yield new Next.End(
+                                        mayYetCommit(answer)
+                                                ? new SendResult.Unknown(why)
+                                                : new SendResult.Answered(answer));
                             }
                             case RegionError error -> corrected(route, target, error);
                         };
@@ -173,6 +178,12 @@ public final class RegionRouter implements RegionClient {
                             : elsewhere(route, target, null);
                 }
             };
+        }
+
+        /// A lock that refused this try may be gone when an earlier one arrives: who gives up waiting for it must
+        /// not take the transaction for aborted.
+        private boolean mayYetCommit(RegionReply.Answer answer) {
+            return mayHaveRun && commitsAtOnce && answer.error() instanceof KeyError.Locked;
         }
 
         /// The leader; where it is unknown each replica between two pauses, this node's own first.
@@ -197,6 +208,8 @@ public final class RegionRouter implements RegionClient {
             bringsData =
                     toSend instanceof RegionRequest.Prewrite
                             || toSend instanceof RegionRequest.PessimisticLock;
+            commitsAtOnce =
+                    toSend instanceof RegionRequest.Prewrite prewrite && prewrite.onePhase();
             long tryNanos = Math.min(retries.leftNanos(), TRY_NANOS);
             if (local != null && target.equals(env.node())) {
                 return new CallResult.Answered<>(local.handle(toSend, tryNanos));
