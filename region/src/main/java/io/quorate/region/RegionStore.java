@@ -2,6 +2,7 @@ package io.quorate.region;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
@@ -184,9 +185,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 : replica.changeMembers(change, options.requestTimeoutNanos());
     }
 
-    /// Stops flushing and answers nothing any more. Requests that wait are answered as busy.
+    /// Leaves row locks to the next leaders, stops flushing and answers nothing any more.
+    /// Requests that wait are answered as busy.
     @Override
     public void close() {
+        replicas.values().stream()
+                .filter(RegionReplica::isLeading)
+                .map(replica -> env.tasks().start("store-locks", replica::storeLocks))
+                .toList()
+                .forEach(Tasks.Task::join);
         closed = true;
         sweepLoop.stop();
         flushLoop.stop();

@@ -533,6 +533,18 @@ class RegionClusterTest {
         }
     }
 
+    @Test
+    void locksOutliveALeaderThatIsStopped() {
+        try (RegionCluster cluster = new RegionCluster(15)) {
+            lock(cluster, ONE, "a", cluster.oracle().next(), 0);
+            NodeId leader = cluster.awaitLeader(key("a"));
+            cluster.world().run(cluster.node(leader).env(), cluster.node(leader).store()::close);
+            cluster.losePower(leader);
+            assertThat(lock(cluster, otherThan(leader), "a", cluster.oracle().next(), 0).error())
+                    .isInstanceOf(KeyError.Locked.class);
+        }
+    }
+
     /// What that leads to at the commit is told by `mvcc/pessimistic_lost.txt`.
     @Test
     void locksGoWithALeaderThatIsLost() {

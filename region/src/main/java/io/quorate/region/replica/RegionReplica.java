@@ -146,6 +146,14 @@ public final class RegionReplica {
         sweeper.run(stopped);
     }
 
+    /// Has the log keep the locks that only this leader has, if it can within a second.
+    public void storeLocks() {
+        Opened open = opened;
+        if (open != null) {
+            open.writes.storeLocks(Deadline.in(context.env(), HAND_OVER_NANOS));
+        }
+    }
+
     /// Answers nothing from now on, and ends all waits.
     public void close() {
         opened = null;
@@ -370,10 +378,7 @@ public final class RegionReplica {
 
         @Override
         public void handOverWanted() {
-            Opened open = opened;
-            if (open != null) {
-                open.writes.storeLocks(Deadline.in(context.env(), HAND_OVER_NANOS));
-            }
+            storeLocks();
         }
 
         @Override
