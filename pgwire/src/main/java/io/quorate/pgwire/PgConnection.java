@@ -178,13 +178,32 @@ final class PgConnection implements Client {
                 return;
             }
             try {
-                open = session.attend(() -> conversation.take(message));
+                open = session.attend(() -> takeRun(conversation, message));
             } catch (QuorateException fatal) {
                 reply.error("FATAL", fatal);
                 io.send(reply.buffer());
                 open = false;
             }
         }
+    }
+
+    /// Takes a message and those that came with it, up to the first after which the client may wait for an answer: a
+    /// cancel between two of them is not lost. False when the connection is over.
+    private boolean takeRun(Conversation conversation, FrontendMessage first) {
+        for (FrontendMessage message = first; conversation.take(message); message = io.next()) {
+            if (!leadsOn(message) || io.peek() == null || shuttingDown) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean leadsOn(FrontendMessage message) {
+        return message instanceof FrontendMessage.Parse
+                || message instanceof FrontendMessage.Bind
+                || message instanceof FrontendMessage.DescribeStatement
+                || message instanceof FrontendMessage.DescribePortal
+                || message instanceof FrontendMessage.Execute;
     }
 
     /// After a mistake of ours the session is in no known state, so the connection ends; the client is

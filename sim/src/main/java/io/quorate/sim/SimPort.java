@@ -1,7 +1,6 @@
 package io.quorate.sim;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import java.util.ArrayDeque;
@@ -66,14 +65,11 @@ final class SimPort implements Network {
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         PendingCall<R> call = new PendingCall<>(this);
         network.request(to, service, request, call);
-        CallResult<R> result = call.result().await(env, timeoutNanos);
-        if (result != null) {
-            return result;
-        }
-        if (Cancellation.isWanted()) {
-            network.giveUp(to, call);
-        }
-        return new CallResult.NoAnswer<>("no answer from " + to + " in time");
+        CallResult<R> result =
+                Network.await(env, call.result(), timeoutNanos, () -> network.giveUp(to, call));
+        return result != null
+                ? result
+                : new CallResult.NoAnswer<>("no answer from " + to + " in time");
     }
 
     @Override

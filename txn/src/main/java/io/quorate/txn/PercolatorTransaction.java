@@ -429,6 +429,9 @@ final class PercolatorTransaction implements Transaction {
         inserted.clear();
         buffer.rollbackTo(savepoint);
         statementMark = Math.min(statementMark, savepoint);
+        if (age != null) {
+            services.locker().giveBackUnheard(locks, age.start());
+        }
     }
 
     @Override

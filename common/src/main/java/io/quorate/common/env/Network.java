@@ -1,10 +1,14 @@
 package io.quorate.common.env;
 
 import io.quorate.common.codec.Codec;
+import org.jspecify.annotations.Nullable;
 
 /// How nodes talk. Requests, replies and messages are immutable records: inside one process they
 /// are handed over as they are, and only on the way out of it does a codec make bytes of them.
 public interface Network {
+    /// How long a cancelled call is still waited for: else what is sent to undo it may overtake it.
+    long LAST_WORD_NANOS = 10_000_000L;
+
     /// A kind of call: a request from any node, answered by a handler that may block.
     record Service<Q, R>(String name, Codec<Q> requests, Codec<R> replies) {}
 
@@ -30,8 +34,20 @@ public interface Network {
     <M> void listen(Topic<M> topic, Receiver<M> receiver);
 
     /// Calls another node, or this one, and waits at most `timeoutNanos`. Where the caller's work is
-    /// [cancelled][Cancellation] the wait ends, and the handler's work is cancelled too, if word gets there.
+    /// [cancelled][Cancellation] the handler's is too, if word gets there, and has a moment left to answer.
     <Q, R> CallResult<R> call(NodeId to, Service<Q, R> service, Q request, long timeoutNanos);
+
+    /// How every network waits for what comes of a call; null if nothing does in time.
+    ///
+    /// @param giveUp tells the other node of a cancel
+    static <R> @Nullable CallResult<R> await(
+            Env env, Promise<CallResult<R>> result, long timeoutNanos, Runnable giveUp) {
+        if (result.await(env, timeoutNanos) == null && Cancellation.isWanted()) {
+            giveUp.run();
+            Cancellation.ignore(() -> result.await(env, LAST_WORD_NANOS));
+        }
+        return result.peek();
+    }
 
     /// Sends a message and forgets it. Never blocks.
     <M> void send(NodeId to, Topic<M> topic, M message);

@@ -119,9 +119,13 @@ public final class PessimisticLockCommand implements WriteCommand {
     }
 
     /// Whether our own lock is to be written again. One that was prewritten since is stronger
-    /// already: this request is late.
-    private static boolean isRaised(LockRecord own, Timestamp forUpdate) {
-        return own.isPessimistic() && forUpdate.isAfter(own.forUpdate());
+    /// already: this request is late. One that names another primary is left of a statement that was
+    /// given up: nobody keeps it alive.
+    private boolean isRaised(LockRecord own, Timestamp forUpdate) {
+        boolean namesAnother = !own.primary().equals(request.primary());
+        return own.isPessimistic()
+                && (forUpdate.isAfter(own.forUpdate())
+                        || (namesAnother && forUpdate.equals(own.forUpdate())));
     }
 
     private LockRecord lockFor(@Nullable LockRecord own, Timestamp forUpdate) {

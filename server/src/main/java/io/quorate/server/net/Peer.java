@@ -6,8 +6,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -58,11 +58,14 @@ final class Peer {
             answer.complete(new CallResult.NoAnswer<>("connection to " + id + " closed"));
         }
         FrameHandler.send(channel, new Frame.Call(callId, service, request));
-        CallResult<ByteSlice> result = answer.await(env, timeoutNanos);
+        CallResult<ByteSlice> result =
+                Network.await(
+                        env,
+                        answer,
+                        timeoutNanos,
+                        () -> FrameHandler.send(channel, Frame.Message.givenUp(callId)));
         connected.open().remove(callId);
-        if (result == null && Cancellation.isWanted()) {
-            FrameHandler.send(channel, Frame.Message.givenUp(callId));
-        }
+
         return result == null
                 ? new CallResult.NoAnswer<>("no answer from " + id + " in time")
                 : result;

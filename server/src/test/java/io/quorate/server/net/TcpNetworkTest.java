@@ -83,18 +83,21 @@ final class TcpNetworkTest {
         Env env = envs.getFirst();
         Cancellation cancellation = new Cancellation();
         Promise<Boolean> handlerWasCancelled = new Promise<>();
+        Promise<Boolean> tested = new Promise<>();
         called.serve(
                 Echo.SERVICE,
                 (_, request) -> {
                     cancellation.cancel("enough");
                     Cancellation.sleep(env, PATIENCE_NANOS);
                     handlerWasCancelled.complete(Cancellation.isWanted());
+                    tested.await();
                     return request;
                 });
 
         assertThat(cancellation.call(env, () -> call(caller)))
                 .isInstanceOf(CallResult.NoAnswer.class);
         assertThat(handlerWasCancelled.await()).isTrue();
+        tested.complete(true);
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

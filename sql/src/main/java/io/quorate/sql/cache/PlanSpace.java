@@ -1,5 +1,6 @@
 package io.quorate.sql.cache;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.OpenLiterals;
 import io.quorate.sql.bind.OpenLiterals.Hole;
@@ -97,6 +98,7 @@ public final class PlanSpace {
         try {
             open = planner.apply(literals);
         } catch (QuorateException refused) {
+            Cancellation.check();
             // Such as GROUP BY a + 1, which is the a + 1 of the select list only where both are 1.
             return new Shape.Refused();
         }

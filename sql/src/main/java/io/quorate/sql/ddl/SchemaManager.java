@@ -184,7 +184,9 @@ public final class SchemaManager {
                         }
                     }
                     // Whoever did it first may not have told this node yet.
-                    learn(change.open().version());
+                    long version = change.open().version();
+                    Cancellation.seeThrough(env, "learn-schema", () -> learn(version));
+                    Cancellation.check();
                 });
     }
 

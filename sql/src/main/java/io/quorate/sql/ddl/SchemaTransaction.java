@@ -29,16 +29,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The changes that one transaction makes to the schema: seen by itself at once, by others after its
 /// commit. From its first change to its end it has the turn: nobody else changes the schema. Changes of
 /// temporary objects are the session's own affair and need no turn.
 public final class SchemaTransaction {
+    private static final Logger log = LoggerFactory.getLogger(SchemaTransaction.class);
+
     private final SchemaManager manager;
     private final CatalogStore store;
     private final CatalogWriter writer;
     private final Transaction transaction;
-    private final boolean hasTurn;
     private final boolean keepsSnapshot;
     private final Set<Long> created = new TreeSet<>();
     private final Set<Long> takenOver = new TreeSet<>();
@@ -55,6 +58,7 @@ public final class SchemaTransaction {
     private final Runnable beforeTurn;
     private @Nullable Schema working;
     private long baseVersion;
+    private boolean hasTurn;
     private boolean changed;
     private boolean isLocal;
 
@@ -142,6 +146,7 @@ public final class SchemaTransaction {
         while (true) {
             try {
                 store.takeTurn(transaction);
+                hasTurn = true;
                 return;
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW) {
@@ -179,7 +184,7 @@ public final class SchemaTransaction {
     /// After the transaction's writes went back to a savepoint.
     public void restore() {
         dropPieces();
-        if (working != null) {
+        if (hasTurn) {
             load();
         }
     }
@@ -198,11 +203,10 @@ public final class SchemaTransaction {
         if (others.isEmpty()) {
             return;
         }
-        boolean isOpen = working != null;
         beforeTurn.run();
         blocked.addAll(others);
-        manager.blockWrites(others, isOpen);
-        if (!isOpen) {
+        manager.blockWrites(others, hasTurn);
+        if (!hasTurn) {
             takeTurn();
         }
         if (!areBlocked(load(), others) && !keepsSnapshot) {
@@ -388,15 +392,37 @@ public final class SchemaTransaction {
         Schema schema = working;
         if (schema != null && changed) {
             manager.announce(store.picture(baseVersion + 1, schema.objects()));
+        } else {
+            unblock();
         }
     }
 
     /// After a rollback: others may write again to what was taken over.
     public void afterRollback() {
         dropPieces();
-        if (!blocked.isEmpty()) {
-            Cancellation.seeThrough(
-                    manager.env(), "unblock-writes", () -> manager.unblockWrites(blocked));
+        unblock();
+    }
+
+    /// Who never had the turn may have given up waiting for it, and does not wait for it now.
+    private void unblock() {
+        if (blocked.isEmpty()) {
+            return;
+        }
+        Runnable unblocking =
+                () -> {
+                    try {
+                        manager.unblockWrites(blocked);
+                    } catch (QuorateException unreachable) {
+                        log.info(
+                                "tables are left to their next writer to unblock oids={}",
+                                blocked,
+                                unreachable);
+                    }
+                };
+        if (hasTurn) {
+            Cancellation.seeThrough(manager.env(), "unblock-writes", unblocking);
+        } else {
+            manager.env().tasks().start("unblock-writes", unblocking);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.sql.function;
 
-import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.WatchedText;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ final class Regex {
     }
 
     boolean isIn(String text) {
-        return pattern.matcher(new Watched(text)).find();
+        return pattern.matcher(new WatchedText(text)).find();
     }
 
     /// The matches in a text, from its beginning on.
@@ -30,42 +30,9 @@ final class Regex {
         }
         RegexLength rule = known.rule();
         return new Matches(
-                pattern.matcher(new Watched(text)), rule == null ? null : rule.over(text), text);
-    }
-
-    /// A text whose reader can be cancelled: some patterns take years.
-    private static final class Watched implements CharSequence {
-        private static final int READS_PER_CHECK = 4_096;
-
-        private final String text;
-        private int reads;
-
-        Watched(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public char charAt(int index) {
-            if (++reads % READS_PER_CHECK == 0) {
-                Cancellation.check();
-            }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.substring(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
-        }
+                pattern.matcher(new WatchedText(text)),
+                rule == null ? null : rule.over(text),
+                text);
     }
 
     /// One match after the other, each behind the one before.

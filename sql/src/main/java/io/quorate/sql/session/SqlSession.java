@@ -288,6 +288,7 @@ public final class SqlSession implements Session {
         syncExpected = false;
         try {
             if (!transactions.isExplicit()) {
+                limitTime();
                 transactions.commit();
             }
         } finally {

@@ -266,7 +266,7 @@ final class TransactionState {
         deferred.rollbackTo(savepoint.owed());
         temporary.rollbackTo(savepoint.temporary());
         SchemaTransaction own = changes;
-        if (own != null && own.isOpen()) {
+        if (own != null) {
             own.restore();
         }
         failed = false;

@@ -133,8 +133,8 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
     private @Nullable RowFile finished() {
         RowFile source = file;
         if (source != null && !isFinished) {
-            isFinished = true;
             source.finish();
+            isFinished = true;
         }
         return source;
     }

@@ -326,22 +326,25 @@ public final class LockResolver {
     private Settlement giveBack(LockInfo met, @Nullable ByteSlice end) {
         Check.that(
                 met.kind() == LockKind.PESSIMISTIC, "only pessimistic locks go without a record");
+        List<LockInfo> locks = locksLike(met, end);
+        Timestamp forUpdate =
+                locks.stream().map(LockInfo::forUpdate).reduce(Timestamp.ZERO, Timestamp::max);
         Delivery delivery =
                 calls.deliver(
-                        keysLockedAlike(met, end),
+                        locks.stream().map(LockInfo::key).toList(),
                         TIMEOUT_NANOS,
                         (header, batch) ->
                                 new RegionRequest.PessimisticRollback(
-                                        header, batch, met.start(), Timestamp.MAX));
+                                        header, batch, met.start(), forUpdate));
         return cleared(delivery);
     }
 
-    /// The key of a lock, and some behind it that its transaction locked under the same primary.
-    private List<ByteSlice> keysLockedAlike(LockInfo met, @Nullable ByteSlice end) {
-        List<ByteSlice> keys = new ArrayList<>(List.of(met.key()));
+    /// A lock, and some behind it that its transaction took under the same primary.
+    private List<LockInfo> locksLike(LockInfo met, @Nullable ByteSlice end) {
+        List<LockInfo> locks = new ArrayList<>(List.of(met));
         KeyRange wanted = new KeyRange(met.key().successor(), end);
         if (wanted.isEmpty()) {
-            return keys;
+            return locks;
         }
         KeyRange range = calls.firstRegion(wanted, false).range().intersect(wanted);
         SendResult sent =
@@ -354,11 +357,11 @@ public final class LockResolver {
         if (sent instanceof SendResult.Answered(Answer answer)) {
             for (LockInfo lock : RegionCalls.as(RegionReply.Locks.class, answer).locks()) {
                 if (lock.start().equals(met.start()) && lock.primary().equals(met.primary())) {
-                    keys.add(lock.key());
+                    locks.add(lock);
                 }
             }
         }
-        return keys;
+        return locks;
     }
 
     private Settlement cleared(Delivery delivery) {

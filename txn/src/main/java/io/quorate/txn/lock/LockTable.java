@@ -72,6 +72,10 @@ public final class LockTable {
         Check.that(held.get(withPrimary, NOT_HELD) != NOT_HELD, "the primary is locked first");
     }
 
+    void clearPerhaps() {
+        perhaps.clear();
+    }
+
     void addPerhaps(List<ByteSlice> keys) {
         perhaps.addAll(keys);
     }

@@ -2,12 +2,14 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
@@ -32,6 +34,8 @@ public final class PessimisticLocker {
 
     /// A request that was not answered is sent again that often: it is harmless to repeat.
     private static final int UNANSWERED_MAX = 2;
+
+    private static final long GIVE_BACK_NANOS = 1_000 * NANOS_PER_MILLI;
 
     private final RegionCalls calls;
     private final LockResolver resolver;
@@ -60,6 +64,25 @@ public final class PessimisticLocker {
             }
             return locking.rows;
         }
+    }
+
+    /// Gives back what statements that were given up may have locked without hearing of it: the transaction goes on,
+    /// and does not know that it is in anybody's way. Where no region answers soon, that is left to its end.
+    public void giveBackUnheard(LockTable table, Timestamp start) {
+        List<ByteSlice> keys =
+                table.perhaps().stream().filter(key -> table.forUpdate(key) == null).toList();
+        Cancellation.ignore(() -> {
+            RegionCalls.Delivery delivery =
+                    calls.deliver(
+                            keys,
+                            GIVE_BACK_NANOS,
+                            (header, batch) ->
+                                    new RegionRequest.PessimisticRollback(
+                                            header, batch, start, Timestamp.MAX));
+            if (delivery instanceof RegionCalls.Delivery.Done) {
+                table.clearPerhaps();
+            }
+        });
     }
 
     /// Keys of one region, to be locked with one request that waits up to `waitMillis`.

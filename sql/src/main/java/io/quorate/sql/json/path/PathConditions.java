@@ -1,5 +1,7 @@
 package io.quorate.sql.json.path;
 
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.WatchedText;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonOrder;
@@ -68,7 +70,10 @@ final class PathConditions {
                             place,
                             (left, right) ->
                                     left instanceof Json.Text text
-                                            ? (Boolean) like.pattern().matcher(text.value()).find()
+                                            ? (Boolean)
+                                                    like.pattern()
+                                                            .matcher(new WatchedText(text.value()))
+                                                            .find()
                                             : null);
         };
     }
@@ -97,6 +102,7 @@ final class PathConditions {
             boolean unknown = false;
             for (Json one : run.operands(left, place)) {
                 for (Json other : rights) {
+                    Cancellation.step();
                     Boolean holds = test.apply(one, other);
                     if (holds == null && strict) {
                         return null;

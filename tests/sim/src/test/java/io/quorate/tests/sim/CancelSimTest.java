@@ -13,6 +13,13 @@ class CancelSimTest {
                 .run(WaitingRun::goOnWithoutTheIndex);
     }
 
+    @Test
+    void aSchemaChangeCanBeCancelledAtEveryStep() {
+        new SeedRunner("CancelSimTest#aSchemaChangeCanBeCancelledAtEveryStep", 10)
+                .oneAtATime()
+                .run(WaitingRun::cancelAtEveryStep);
+    }
+
     @TestFactory
     Stream<DynamicTest> whateverAStatementWaitsForItEndsAtOnce() {
         return Stream.of(WaitingRun.Wait.values())

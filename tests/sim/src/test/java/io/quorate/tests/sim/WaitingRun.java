@@ -13,7 +13,9 @@ import java.util.List;
 /// A statement that waits is cancelled at some moment, or its time runs out: it ends at once, has done nothing,
 /// and leaves nothing in the way of others.
 final class WaitingRun {
-    private static final Duration ENDING_MAX = Duration.ofMillis(1);
+    /// A call that is on its way gets a moment, and a commit in one phase is asked about.
+    private static final Duration ENDING_MAX = Duration.ofMillis(25);
+
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
 
     /// Less than a lock lives that nobody gave back.
@@ -140,6 +142,32 @@ final class WaitingRun {
         expect(other.start("DELETE FROM t RETURNING v"), CLEARING_MAX, "[[2]]");
     }
 
+    /// A schema change is cancelled a little later each time, until it gets through.
+    static void cancelAtEveryStep(long seed) {
+        try (SimWorld world = new SimWorld(seed)) {
+            new WaitingRun(world, Wait.SCHEMA_CHANGE).cancelAtEveryStep();
+        }
+    }
+
+    private void cancelAtEveryStep() {
+        Client client = new Client();
+        client.run("CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (15, 0)");
+        Promise<String> end;
+        long nanos = 0;
+        do {
+            nanos += random.between(100_000, 600_000);
+            client.run("BEGIN; SAVEPOINT s");
+            end = client.start(INDEX);
+            world.runFor(Duration.ofNanos(nanos));
+            client.sql.cancel();
+            assertThat(world.runUntil(end::isDone, CLEARING_MAX)).isTrue();
+            client.run("ROLLBACK TO s");
+            expect(client.start(UPDATE), CLEARING_MAX, "[]");
+            client.run("COMMIT");
+        } while ("57014".equals(end.peek()));
+        assertThat(end.peek()).isEqualTo("[]");
+    }
+
     private void run(Wait wait, boolean byTimeout) {
         Client other = new Client();
         other.run("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE SEQUENCE s");
@@ -159,7 +187,7 @@ final class WaitingRun {
         Promise<String> end = waiter.start(wait.statement);
         // It shares requests to the oracle with the other, and must not share its fate.
         Promise<String> read = bystander.start("SELECT v FROM t WHERE id = 5");
-        world.runFor(patience.minus(ENDING_MAX.dividedBy(2)));
+        world.runFor(patience.minusNanos(500_000));
         assertThat(end.peek()).as("%s is waited for", wait).isNull();
         if (!byTimeout) {
             waiter.sql.cancel();
