@@ -1,10 +1,12 @@
 package io.quorate.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager.Outcome;
@@ -31,6 +33,25 @@ class UnknownOutcomeTest {
         COMMITTED,
         ABORTED,
         UNKNOWN
+    }
+
+    @Test
+    void aStoreThatFailsWhileItIsAskedLeavesTheOutcomeUnknown() {
+        try (TxnWorld cluster = new TxnWorld(1, List.of())) {
+            cluster.start(
+                    2,
+                    _ ->
+                            request -> {
+                                if (request instanceof RegionRequest.Rollback) {
+                                    throw new QuorateException(
+                                            ErrorCode.ADMIN_SHUTDOWN, "the engine is closed");
+                                }
+                                return Fate.ANSWER_LOST;
+                            },
+                    TxnFaults.NONE);
+            assertThatThrownBy(() -> cluster.put(2, Map.of("a", "1")))
+                    .hasStackTraceContaining("is not known: the engine is closed");
+        }
     }
 
     @Test

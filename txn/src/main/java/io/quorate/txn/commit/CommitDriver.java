@@ -98,7 +98,11 @@ final class CommitDriver {
                     }
                 }
             } catch (QuorateException error) {
-                machine.refused(new AbortReason.Failed(error));
+                if (machine.next() instanceof Step.EndPrimary) {
+                    machine.endUnanswered(error.message());
+                } else {
+                    machine.refused(new AbortReason.Failed(error));
+                }
             }
         }
     }
