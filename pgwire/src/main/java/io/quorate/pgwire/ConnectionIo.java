@@ -29,14 +29,21 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     private final Env env;
     private final ClientChannel channel;
-    private final Mailbox<FrontendMessage> mailbox = new Mailbox<>();
+
+    /// What was read together is handed over together: the session is woken once, and it sees the Sync behind an
+    /// Execute, which lets the statement commit by itself.
+    private final Mailbox<List<FrontendMessage>> mailbox = new Mailbox<>();
+
     private final AtomicInteger waiting = new AtomicInteger();
 
     /// Writes that the event loop has not finished yet.
     private final AtomicInteger unsent = new AtomicInteger();
 
     private final ArrayDeque<FrontendMessage> taken = new ArrayDeque<>();
-    private final List<FrontendMessage> scratch = new ArrayList<>();
+    private final List<List<FrontendMessage>> scratch = new ArrayList<>();
+
+    /// Read and not handed over yet. Owned by the event loop.
+    private List<FrontendMessage> arrived = new ArrayList<>();
 
     /// How long the client took for its last message.
     private long lastGapNanos;
@@ -76,12 +83,15 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     }
 
     private void fetch(long waitNanos) {
-        scratch.clear();
-        int count = mailbox.drain(env, scratch, BATCH, 0);
-        if (count == 0 && waitNanos > 0) {
-            count = await(waitNanos);
+
+        if (mailbox.drain(env, scratch, 1, 0) == 0 && (waitNanos == 0 || await(waitNanos) == 0)) {
+            return;
         }
-        taken.addAll(scratch);
+        List<FrontendMessage> messages = scratch.removeLast();
+        for (FrontendMessage message : messages) {
+            taken.add(message);
+        }
+        int count = messages.size();
         if (waiting.addAndGet(-count) <= WAITING_MAX / 2 && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
@@ -94,7 +104,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         if (lastGapNanos <= SHORT_GAP_NANOS) {
             env.tasks().lookOut(() -> !mailbox.isEmpty(), SHORT_GAP_NANOS);
         }
-        int count = mailbox.drain(env, scratch, BATCH, waitNanos);
+        int count = mailbox.drain(env, scratch, 1, waitNanos);
         lastGapNanos = env.clock().nanos() - began;
         return count;
     }
@@ -151,10 +161,21 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     }
 
     void post(FrontendMessage message) {
-        if (waiting.incrementAndGet() > WAITING_MAX) {
+        post(List.of(message));
+    }
+
+    private void post(List<FrontendMessage> messages) {
+        if (waiting.addAndGet(messages.size()) > WAITING_MAX) {
             channel.config().setAutoRead(false);
         }
-        mailbox.post(message);
+        mailbox.post(messages);
+    }
+
+    private void handOver() {
+        if (!arrived.isEmpty()) {
+            post(arrived);
+            arrived = new ArrayList<>();
+        }
     }
 
     void close() {
@@ -177,13 +198,22 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FrontendMessage message) {
         hasTakenLeave |= message instanceof FrontendMessage.Terminate;
-        post(message);
+        arrived.add(message);
+        if (arrived.size() == BATCH) {
+            handOver();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        handOver();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         writable.complete(true);
-        post(new FrontendMessage.Gone());
+        arrived.add(new FrontendMessage.Gone());
+        handOver();
         if (!hasTakenLeave) {
             isLost = true;
             whenLost.run();
