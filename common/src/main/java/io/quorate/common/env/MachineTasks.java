@@ -14,6 +14,7 @@ public final class MachineTasks implements Tasks {
     /// Ten years.
     private static final long FOREVER_NANOS = 10L * 365 * 24 * 3600 * 1_000_000_000;
 
+    private final LongWaits longWaits = new LongWaits();
     private final Turns turns;
     private final Consumer<Throwable> halt;
 
@@ -39,6 +40,8 @@ public final class MachineTasks implements Tasks {
         if (nanos >= FOREVER_NANOS) {
             // A time limit costs a virtual thread a timer, and another thread a waking up for it.
             LockSupport.park();
+        } else if (nanos > LongWaits.NEAR_NANOS && Thread.currentThread().isVirtual()) {
+            longWaits.park(nanos);
         } else {
             LockSupport.parkNanos(nanos);
         }
