@@ -7,6 +7,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import io.quorate.tso.rpc.TsoService;
@@ -57,7 +58,9 @@ final class OracleChannel {
                 }
                 case TsoReply.TryAgain(String reason) -> why = target + ": " + reason;
                 case TsoReply answer -> {
-                    lastToAnswer = target;
+                    if (!target.equals(lastToAnswer)) {
+                        lastToAnswer = target;
+                    }
                     return answer;
                 }
             }
@@ -85,6 +88,11 @@ final class OracleChannel {
             case CallResult.NotSent<TsoReply>(String why) -> new TsoReply.TryAgain(why);
             case CallResult.NoAnswer<TsoReply>(String why) -> new TsoReply.TryAgain(why);
         };
+    }
+
+    /// Whether this node leads the oracle, as far as it knows.
+    boolean isLedHere() {
+        return replica.term().term() != LeaderTerm.NOT_LEADING;
     }
 
     /// The leader as of the last answer; null before the first.

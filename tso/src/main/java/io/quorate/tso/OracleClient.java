@@ -9,9 +9,11 @@ import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.batch.SharedRounds;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The oracle as the threads of one node see it: one request is in flight, and it fetches timestamps
-/// for everybody who came before it left.
+/// for everybody who came before it left. Where the oracle is on this node, each draws his own: waiting
+/// for each other would cost more.
 final class OracleClient implements TimestampOracle {
     private static final int CALLERS_MAX = 10_000;
     private static final int STEP = 2;
@@ -19,8 +21,8 @@ final class OracleClient implements TimestampOracle {
     private final OracleChannel channel;
     private final SharedRounds<Drawn> rounds;
 
-    /// The last value this node was given. Written by one round at a time.
-    private volatile long last;
+    /// The greatest value this node was given.
+    private final AtomicLong last = new AtomicLong();
 
     OracleClient(Env env, OracleChannel channel) {
         this.rounds = new SharedRounds<>(env, CALLERS_MAX, this::draw);
@@ -29,7 +31,8 @@ final class OracleClient implements TimestampOracle {
 
     @Override
     public Timestamp next() {
-        SharedRounds.Share<Drawn> share = rounds.join();
+        SharedRounds.Share<Drawn> share =
+                channel.isLedHere() ? new SharedRounds.Share<>(draw(1), 0) : rounds.join();
         if (share == null) {
             throw Cancellation.error();
         }
@@ -42,10 +45,11 @@ final class OracleClient implements TimestampOracle {
 
     @Override
     public Timestamp lastSeen() {
-        return new Timestamp(last);
+        return new Timestamp(last.get());
     }
 
     private Drawn draw(int count) {
+        long before = last.get();
         TsoReply reply;
         try {
             reply = channel.ask(new TsoRequest.GetTimestamps(count));
@@ -57,8 +61,8 @@ final class OracleClient implements TimestampOracle {
         long first = range.first().value();
         Check.that(range.count() == count, "as many timestamps as asked for");
         Check.that((first & 1) == 0, "the oracle hands out even values, not %s", first);
-        Check.that(first > last, "timestamps grow, but %s follows %s", first, last);
-        last = first + (long) STEP * (count - 1);
+        Check.that(first > before, "timestamps grow, but %s follows %s", first, before);
+        last.accumulateAndGet(first + (long) STEP * (count - 1), Math::max);
         return new Drawn.Range(first);
     }
 
