@@ -158,7 +158,9 @@ public final class RegionRouter implements RegionClient {
                 case CallResult.Answered<RegionReply> answered ->
                         switch (answered.reply()) {
                             case RegionReply.Answer answer -> {
-                                cache.learnLeader(route.region(), target);
+                                if (!target.equals(route.leader())) {
+                                    cache.learnLeader(route.region(), target);
+                                }
                                 yield new Next.End(
                                         mayYetCommit(answer)
                                                 ? new SendResult.Unknown(why)

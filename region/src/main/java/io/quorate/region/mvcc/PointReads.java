@@ -41,7 +41,9 @@ public final class PointReads {
         int read = 0;
         long bytes = 0;
         try (MvccReader reader = new MvccReader(snapshot, region)) {
-            reader.expectLocksOf(unknown);
+            if (!unknown.isEmpty()) {
+                reader.expectLocksOf(unknown);
+            }
             while (read < keys.size() && (read == 0 || bytes < bytesMax)) {
                 ByteSlice value = values.get(read);
                 if (value == null) {

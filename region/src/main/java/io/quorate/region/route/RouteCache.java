@@ -8,7 +8,8 @@ import io.quorate.region.api.RegionLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,20 +18,29 @@ import org.jspecify.annotations.Nullable;
 public final class RouteCache {
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// By start key, without overlaps. Guarded by `lock`.
-    private final TreeMap<ByteSlice, RegionLocation> routes = new TreeMap<>();
+    /// By start key, without overlaps. Changed under `lock`; every request reads it, without.
+    private final NavigableMap<ByteSlice, RegionLocation> routes = new ConcurrentSkipListMap<>();
 
     /// The region that holds the key; null if unknown.
     public @Nullable RegionLocation find(ByteSlice key) {
+        RegionLocation found = holderOf(key);
+        if (found != null) {
+            return found;
+        }
+        // It may be between the old descriptor and the new one.
         lock.lock();
         try {
-            Map.Entry<ByteSlice, RegionLocation> entry = routes.floorEntry(key);
-            return entry != null && entry.getValue().region().range().contains(key)
-                    ? entry.getValue()
-                    : null;
+            return holderOf(key);
         } finally {
             lock.unlock();
         }
+    }
+
+    private @Nullable RegionLocation holderOf(ByteSlice key) {
+        Map.Entry<ByteSlice, RegionLocation> entry = routes.floorEntry(key);
+        return entry != null && entry.getValue().region().range().contains(key)
+                ? entry.getValue()
+                : null;
     }
 
     /// Takes over what is newer than what is known. A null leader leaves the known one.
