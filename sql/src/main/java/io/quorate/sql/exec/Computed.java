@@ -34,6 +34,10 @@ public final class Computed {
     }
 
     static Evaluator[] evaluators(List<Computed> expressions) {
-        return expressions.stream().map(Computed::evaluator).toArray(Evaluator[]::new);
+        Evaluator[] evaluators = new Evaluator[expressions.size()];
+        for (int i = 0; i < evaluators.length; i++) {
+            evaluators[i] = expressions.get(i).evaluator;
+        }
+        return evaluators;
     }
 }

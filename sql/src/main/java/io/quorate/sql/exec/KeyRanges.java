@@ -10,6 +10,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,12 @@ final class KeyRanges {
     /// For an access to single entries: their keys.
     static List<ByteSlice> points(
             TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
+        List<@Nullable Object[]> combinations = combinations(rows, access, frame, row);
+        if (combinations.size() == 1) {
+            return List.of(rows.prefix(access.index(), combinations.getFirst()));
+        }
         TreeSet<ByteSlice> keys = new TreeSet<>();
-        for (@Nullable Object[] values : combinations(rows, access, frame, row)) {
+        for (@Nullable Object[] values : combinations) {
             keys.add(rows.prefix(access.index(), values));
         }
         return List.copyOf(keys);
@@ -153,7 +158,7 @@ final class KeyRanges {
     }
 
     private static @Nullable Object[] appended(@Nullable Object[] values, @Nullable Object value) {
-        @Nullable Object[] longer = java.util.Arrays.copyOf(values, values.length + 1);
+        @Nullable Object[] longer = Arrays.copyOf(values, values.length + 1);
         longer[values.length] = value;
         return longer;
     }

@@ -32,6 +32,9 @@ final class Settings {
 
     private long reportedVersion = -1;
 
+    /// Null after a change.
+    private @Nullable StatementSettings forStatements;
+
     Settings(Map<String, SettingDefinition> definitions) {
         this.definitions = definitions;
         definitions
@@ -90,6 +93,13 @@ final class Settings {
         definitions.values().forEach(each -> reset(each.name()));
     }
 
+    StatementSettings forStatements() {
+        if (forStatements == null) {
+            forStatements = StatementSettings.of(name -> require(name, ""));
+        }
+        return forStatements;
+    }
+
     /// Grows with every change, so that what is derived from settings can be kept.
     long version() {
         return version;
@@ -122,6 +132,7 @@ final class Settings {
         String before = value == null ? values.remove(key) : values.put(key, value);
         if (!Objects.equals(before, value)) {
             version++;
+            forStatements = null;
         }
     }
 

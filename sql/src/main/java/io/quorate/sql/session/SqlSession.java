@@ -1,7 +1,6 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
@@ -113,7 +112,7 @@ public final class SqlSession implements Session {
     }
 
     private String applicationName() {
-        return settings.require("application_name", "");
+        return settings.forStatements().applicationName();
     }
 
     @Override
@@ -384,8 +383,7 @@ public final class SqlSession implements Session {
     }
 
     private void limitTime() {
-        String timeout = Check.present(settings.get("statement_timeout"), "a known setting");
-        cancels.limit(SettingDefinition.toMillis(timeout) * 1_000_000);
+        cancels.limit(settings.forStatements().timeoutMillis() * 1_000_000);
     }
 
     void notice(Notice notice) {
@@ -411,7 +409,7 @@ public final class SqlSession implements Session {
         PhysicalPlan generic = planOf(handle, schema);
         return handle.choice()
                 .choose(
-                        settings.require("plan_cache_mode", ""),
+                        settings.forStatements().planCacheMode(),
                         generic,
                         () ->
                                 planning(

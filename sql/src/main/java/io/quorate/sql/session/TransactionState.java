@@ -161,13 +161,11 @@ final class TransactionState {
     }
 
     LockMode lockMode() {
-        return value("transaction_mode").equals("optimistic")
-                ? LockMode.OPTIMISTIC
-                : LockMode.PESSIMISTIC;
+        return settings.forStatements().lockMode();
     }
 
     boolean isReadOnly() {
-        return value(settingInEffect("transaction_read_only")).equals("on");
+        return modes().isReadOnly();
     }
 
     /// The transaction writes to a table as `bound` has it.
@@ -381,7 +379,7 @@ final class TransactionState {
     }
 
     private TransactionOptions options(boolean autocommit, LockMode mode) {
-        long lockTimeoutMillis = SettingDefinition.toMillis(value("lock_timeout"));
+        long lockTimeoutMillis = settings.forStatements().lockTimeoutMillis();
         return new TransactionOptions(
                 isolation(), mode, isReadOnly(), autocommit, lockTimeoutMillis);
     }
@@ -394,10 +392,11 @@ final class TransactionState {
     }
 
     private Isolation isolation() {
-        String level = value(settingInEffect("transaction_isolation"));
-        return level.equals("repeatable read")
-                ? Isolation.REPEATABLE_READ
-                : Isolation.READ_COMMITTED;
+        return modes().isolation();
+    }
+
+    private StatementSettings.Modes modes() {
+        return explicit ? settings.forStatements().inBlock() : settings.forStatements().byDefault();
     }
 
     private int indexOf(String name) {

@@ -1,11 +1,10 @@
 package io.quorate.sql.session;
 
-import io.quorate.common.check.Check;
 import io.quorate.sql.spill.Workspace;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Where the statements of a session hold their rows: whatever happens to a statement, what it held goes
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Workspaces {
     private final Services services;
     private final Settings settings;
-    private final Set<Workspace> open = new LinkedHashSet<>();
+    private final Deque<Workspace> open = new ArrayDeque<>();
     private @Nullable Workspace shared;
 
     Workspaces(Services services, Settings settings) {
@@ -23,16 +22,15 @@ final class Workspaces {
 
     /// A new one, with the quota of this moment. Give it back to [#close].
     Workspace open() {
-        String quota = Check.present(settings.get("work_mem"), "a known setting");
-        Workspace workspace =
-                new Workspace(services.memory(), services.files(), MemoryAmount.toBytes(quota));
+        long quotaBytes = settings.forStatements().workBytes();
+        Workspace workspace = new Workspace(services.memory(), services.files(), quotaBytes);
         open.add(workspace);
         return workspace;
     }
 
     void close(@Nullable Workspace workspace) {
         if (workspace != null) {
-            open.remove(workspace);
+            open.removeLastOccurrence(workspace);
             workspace.close();
         }
     }
