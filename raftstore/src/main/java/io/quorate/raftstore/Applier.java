@@ -21,6 +21,9 @@ final class Applier {
     private static final int TASKS_MAX = 1024;
     private static final long IDLE_NANOS = 3_600_000_000_000L;
 
+    /// How long entries may lie that nobody waits for.
+    private static final long UNHURRIED_NANOS = 5_000_000;
+
     private final Env env;
     private final SnapshotFiles files;
     private final int number;
@@ -78,6 +81,12 @@ final class Applier {
         mailbox.post(work);
     }
 
+    /// For entries that nobody waits for, as on a follower: while they keep coming, those of some milliseconds are
+    /// applied together, with one waking up and one write. Whatever is [posted][#post] takes them along at once.
+    void postUnhurried(Work.Apply work) {
+        mailbox.postWithin(UNHURRIED_NANOS, work);
+    }
+
     /// Ends the thread after everything posted before is done.
     void stop() {
         post(new Work.Stop());
@@ -87,8 +96,9 @@ final class Applier {
         List<Work> arrived = new ArrayList<>();
         try {
             while (!stopping) {
+                boolean mayGoOn = !arrived.isEmpty() && arrived.getLast() instanceof Work.Apply;
                 arrived.clear();
-                mailbox.drain(env, arrived, TASKS_MAX, IDLE_NANOS);
+                mailbox.drain(env, arrived, TASKS_MAX, mayGoOn ? UNHURRIED_NANOS : IDLE_NANOS);
                 for (int place = 0; place < arrived.size(); ) {
                     place = handle(arrived, place);
                 }

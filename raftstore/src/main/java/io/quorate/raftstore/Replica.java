@@ -716,7 +716,12 @@ final class Replica implements Comparable<Replica> {
             ownTerm |= entry.term() == leadingTerm;
         }
         boolean more = committed.getLast().index() < raft.commitIndex();
-        applier.post(new Applier.Work.Apply(this, entries, promises, more || changed));
+        Applier.Work.Apply work = new Applier.Work.Apply(this, entries, promises, more || changed);
+        if (ownTerm || work.awaited()) {
+            applier.post(work);
+        } else {
+            applier.postUnhurried(work);
+        }
         givenIndex = committed.getLast().index();
         if (leadershipUntold && ownTerm) {
             leadershipUntold = false;

@@ -10,8 +10,23 @@ public final class Mailbox<T> {
     private final ConcurrentLinkedQueue<T> queue = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread receiver;
 
+    /// How long the receiver's last wait was to be. Written before he looks into the queue.
+    private volatile long lastWaitNanos;
+
     public void post(T message) {
         queue.add(message);
+        wake();
+    }
+
+    /// Posts what may lie for `nanos`: a receiver who does not wait for longer than that is not woken.
+    public void postWithin(long nanos, T message) {
+        queue.add(message);
+        if (lastWaitNanos > nanos) {
+            wake();
+        }
+    }
+
+    private void wake() {
         Thread waiting = receiver;
         if (waiting != null) {
             receiver = null;
@@ -35,6 +50,7 @@ public final class Mailbox<T> {
         if (taken > 0 || waitNanos <= 0) {
             return taken;
         }
+        lastWaitNanos = waitNanos;
         long deadline = env.clock().nanos() + waitNanos;
         while (true) {
             receiver = Thread.currentThread();
