@@ -260,9 +260,15 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public @Nullable ByteSlice lockNewest(ByteSlice key) {
         checkWritable();
+        if (!pessimistic) {
+            ByteSlice value = get(key);
+            if (value != null) {
+                note(key);
+            }
+            return value;
+        }
         boolean inOneStep =
-                pessimistic
-                        && options.isolation() == Isolation.READ_COMMITTED
+                options.isolation() == Isolation.READ_COMMITTED
                         && buffer.get(key) == null
                         && locks.forUpdate(key) == null;
         if (!inOneStep) {
@@ -318,16 +324,17 @@ final class PercolatorTransaction implements Transaction {
     }
 
     private Map<ByteSlice, LockedRow> note(List<ByteSlice> keys) {
-        Timestamp at = readTimestamp();
-        for (ByteSlice key : keys) {
-            if (noted.get(key, NOT_NOTED) == NOT_NOTED) {
-                noted.put(key, at.value());
-            }
-        }
+        keys.forEach(this::note);
         Map<ByteSlice, ByteSlice> values = reader().getAll(new ArrayList<>(new TreeSet<>(keys)));
         SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
         keys.forEach(key -> rows.put(key, new LockedRow(false, values.get(key))));
         return rows;
+    }
+
+    private void note(ByteSlice key) {
+        if (noted.get(key, NOT_NOTED) == NOT_NOTED) {
+            noted.put(key, readTimestamp().value());
+        }
     }
 
     // Writing.

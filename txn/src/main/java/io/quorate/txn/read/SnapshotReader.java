@@ -25,12 +25,12 @@ import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Settlement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -66,12 +66,8 @@ public final class SnapshotReader {
     private final Supplier<Timestamp> snapshot;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Transactions that commit after the snapshot, or never. Guarded by `lock`: parts of one read run
-    /// side by side.
-    private final SortedSet<Timestamp> passedOver = new TreeSet<>();
-
-    /// Transactions whose locks are read as what they will become. Guarded by `lock`.
-    private final Map<Timestamp, CommittedTxn> committed = new TreeMap<>();
+    /// Replaced under `lock`: parts of one read run side by side.
+    private volatile Known learned = new Known(List.of(), List.of());
 
     /// @param snapshot the timestamp to read at; always the same one, but where a fault is being shown
     public SnapshotReader(RegionCalls calls, LockResolver resolver, Supplier<Timestamp> snapshot) {
@@ -300,7 +296,7 @@ public final class SnapshotReader {
             List<ByteSlice> open = found.isEmpty() ? keys : keys.subList(found.size(), keys.size());
             int bytesMax = open.size() == 1 ? Integer.MAX_VALUE : PAGE_BYTES_MAX;
             Timestamp read = snapshot.get();
-            Known known = known();
+            Known known = learned;
             Answer answer =
                     ask(
                             open.getFirst(),
@@ -345,7 +341,8 @@ public final class SnapshotReader {
 
     /// What is known of transactions whose locks were met.
     ///
-    /// @param passedOver start timestamps of those that change nothing here
+    /// @param passedOver start timestamps of those that commit after the snapshot, or never
+    /// @param committed those whose locks are read as what they will become
     private record Known(List<Timestamp> passedOver, List<CommittedTxn> committed) {
         /// Not what it was told before: a region that still tells of the lock cannot see through it.
         boolean mayLearn(Timestamp start) {
@@ -368,7 +365,7 @@ public final class SnapshotReader {
             boolean readsThrough,
             Waiting waiting) {
         Timestamp read = snapshot.get();
-        Known known = known();
+        Known known = learned;
         Answer answer = ask(key, header -> question.at(header, read, known));
         if (answer == null) {
             waiting.pause();
@@ -422,7 +419,9 @@ public final class SnapshotReader {
     private void passOver(Timestamp start) {
         lock.lock();
         try {
+            SortedSet<Timestamp> passedOver = new TreeSet<>(learned.passedOver());
             passedOver.add(start);
+            learned = new Known(List.copyOf(passedOver), learned.committed());
         } finally {
             lock.unlock();
         }
@@ -431,16 +430,11 @@ public final class SnapshotReader {
     private void learn(CommittedTxn txn) {
         lock.lock();
         try {
-            committed.put(txn.start(), txn);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private Known known() {
-        lock.lock();
-        try {
-            return new Known(List.copyOf(passedOver), List.copyOf(committed.values()));
+            SortedSet<CommittedTxn> committed =
+                    new TreeSet<>(Comparator.comparing(CommittedTxn::start));
+            committed.addAll(learned.committed());
+            committed.add(txn);
+            learned = new Known(learned.passedOver(), List.copyOf(committed));
         } finally {
             lock.unlock();
         }

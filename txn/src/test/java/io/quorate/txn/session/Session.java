@@ -59,6 +59,7 @@ final class Session {
             case "update" -> statement(() -> update(rest.getFirst(), rest.get(1)));
             case "add" -> statement(() -> add(rest.getFirst(), Integer.parseInt(rest.get(1))));
             case "bump" -> statement(() -> bump(rest.getFirst(), Integer.parseInt(rest.get(1))));
+            case "locknewest" -> statement(() -> lockNewest(rest.getFirst()));
             case "insert" -> statement(() -> insert(rest.getFirst(), rest.get(1)));
             case "delete" -> statement(() -> delete(rest.getFirst()));
             case "savepoint" -> savepoint(rest.getFirst());
@@ -120,6 +121,11 @@ final class Session {
         List<String> found = new ArrayList<>();
         rows.forEach((key, value) -> found.add(key.toUtf8() + "=" + value.toUtf8()));
         return String.join(" ", found);
+    }
+
+    private String lockNewest(String key) {
+        ByteSlice row = active().lockNewest(TxnWorld.key(key));
+        return row == null ? "no row" : key + "=" + row.toUtf8();
     }
 
     /// As an addition, without a look at the row before it is locked.
