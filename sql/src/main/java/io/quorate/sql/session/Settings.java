@@ -10,20 +10,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The session's settings. Changes made in a transaction go back with it; LOCAL ones always do.
 final class Settings {
     private final Map<String, SettingDefinition> definitions;
-    // Looked up by name, never walked.
+    // Their order has no effect.
     private final Map<String, String> startValues = new HashMap<>();
     private final Map<String, String> values = new HashMap<>();
 
-    /// What the transaction changed, as it was before; null for a name that had no value.
-    private final Map<String, @Nullable String> beforeTransaction = new LinkedHashMap<>();
+    /// What the transaction changed, as it was before.
+    private final Map<String, String> beforeTransaction = new LinkedHashMap<>();
 
+    /// What holds after the commit, where something else was set until then.
     private final Map<String, String> localBefore = new LinkedHashMap<>();
+
     private boolean inTransaction;
     private long version;
 
@@ -35,6 +36,9 @@ final class Settings {
     /// Null after a change.
     private @Nullable StatementSettings forStatements;
 
+    /// What a transaction had changed at a savepoint.
+    record Mark(Map<String, String> values, Map<String, String> localBefore) {}
+
     Settings(Map<String, SettingDefinition> definitions) {
         this.definitions = definitions;
         definitions
@@ -45,10 +49,10 @@ final class Settings {
 
     /// A value given when the session was opened, which RESET goes back to.
     void start(String name, String value) {
-        SettingDefinition definition = require(name);
+        SettingDefinition definition = define(name);
         String accepted = definition.accept(value, require(name, ""));
         startValues.put(key(name), accepted);
-        put(key(name), accepted);
+        change(key(name), accepted);
     }
 
     /// As SHOW prints it; null where there is no such setting.
@@ -65,32 +69,38 @@ final class Settings {
     }
 
     void set(String name, String value, boolean local) {
-        SettingDefinition definition = require(name);
+        SettingDefinition definition = define(name);
         if (!definition.changeable()) {
             throw new QuorateException(
                     ErrorCode.CANT_CHANGE_RUNTIME_PARAM,
                     "parameter \"" + definition.name() + "\" cannot be changed");
         }
         String accepted = definition.accept(value, require(name, ""));
-        if (local && inTransaction) {
-            localBefore.putIfAbsent(key(name), require(name, ""));
-        }
-        put(key(name), accepted);
+        put(key(name), accepted, local);
     }
 
     boolean isWithoutEffect(String name) {
-        return require(name).rule() == SettingDefinition.Rule.WITHOUT_EFFECT;
+        return define(name).rule() == SettingDefinition.Rule.WITHOUT_EFFECT;
     }
 
-    void reset(String name) {
-        SettingDefinition definition = require(name);
+    void reset(String name, boolean local) {
+        SettingDefinition definition = define(name);
         if (definition.changeable()) {
-            put(key(name), startValues.getOrDefault(key(name), definition.defaultValue()));
+            put(key(name), startValues.getOrDefault(key(name), definition.defaultValue()), local);
         }
     }
 
+    /// The modes of a running transaction stay.
     void resetAll() {
-        definitions.values().forEach(each -> reset(each.name()));
+        for (String name : List.copyOf(values.keySet())) {
+            if (!isOfTransaction(name)) {
+                reset(name, false);
+            }
+        }
+    }
+
+    static boolean isOfTransaction(String name) {
+        return name.equals("transaction_isolation") || name.equals("transaction_read_only");
     }
 
     StatementSettings forStatements() {
@@ -107,8 +117,6 @@ final class Settings {
 
     void beginTransaction() {
         inTransaction = true;
-        beforeTransaction.clear();
-        localBefore.clear();
     }
 
     void endTransaction(boolean committed) {
@@ -120,17 +128,35 @@ final class Settings {
         }
     }
 
-    private void put(String key, String value) {
-        if (inTransaction && !beforeTransaction.containsKey(key)) {
-            beforeTransaction.put(key, values.get(key));
+    Mark mark() {
+        Map<String, String> changed = new HashMap<>();
+        beforeTransaction.keySet().forEach(key -> changed.put(key, require(key, "")));
+        return new Mark(changed, new HashMap<>(localBefore));
+    }
+
+    void rollbackTo(Mark mark) {
+        beforeTransaction.forEach(
+                (key, before) -> change(key, mark.values().getOrDefault(key, before)));
+        localBefore.clear();
+        localBefore.putAll(mark.localBefore());
+    }
+
+    private void put(String key, String value, boolean local) {
+        if (inTransaction) {
+            String before = require(key, "");
+            beforeTransaction.putIfAbsent(key, before);
+            if (local) {
+                localBefore.putIfAbsent(key, before);
+            } else if (!isOfTransaction(key)) {
+                localBefore.remove(key);
+            }
         }
         change(key, value);
     }
 
     /// What is set to what it was leaves the version alone: every BEGIN sets the modes of its transaction.
-    private void change(String key, @Nullable String value) {
-        String before = value == null ? values.remove(key) : values.put(key, value);
-        if (!Objects.equals(before, value)) {
+    private void change(String key, String value) {
+        if (!value.equals(values.put(key, value))) {
             version++;
             forStatements = null;
         }
@@ -174,13 +200,15 @@ final class Settings {
                 definition.changeable());
     }
 
-    private SettingDefinition require(String name) {
+    private SettingDefinition define(String name) {
         SettingDefinition definition = definitions.get(key(name));
         if (definition != null) {
             return definition;
         }
         if (name.indexOf('.') > 0) {
-            // A name with a dot is the user's own, as in PostgreSQL.
+            // A name with a dot is the user's own. As in PostgreSQL it stays known, whatever is
+            // rolled back.
+            values.putIfAbsent(key(name), "");
             return new SettingDefinition(name, "", "", true, false, SettingDefinition.Rule.ANY);
         }
         throw unknown(name);

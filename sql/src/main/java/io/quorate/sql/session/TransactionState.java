@@ -51,7 +51,11 @@ final class TransactionState {
     private long number;
 
     private record Savepoint(
-            String name, int mark, DeferredDuties.Mark owed, TemporaryObjects.State temporary) {}
+            String name,
+            int mark,
+            DeferredDuties.Mark owed,
+            TemporaryObjects.State temporary,
+            Settings.Mark settings) {}
 
     /// @param contexts makes one for a new statement of this transaction
     TransactionState(
@@ -151,6 +155,7 @@ final class TransactionState {
 
     /// A transaction for one statement alone, which this state does not keep.
     Transaction alone(LockMode mode) {
+        settings.beginTransaction();
         // Only a statement without locks is checked as a whole and can run again at its commit.
         return manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
     }
@@ -247,7 +252,13 @@ final class TransactionState {
 
     void savepoint(String name) {
         Transaction open = forStatement(schema());
-        savepoints.add(new Savepoint(name, open.savepoint(), deferred.mark(), temporary.mark()));
+        savepoints.add(
+                new Savepoint(
+                        name,
+                        open.savepoint(),
+                        deferred.mark(),
+                        temporary.mark(),
+                        settings.mark()));
     }
 
     void release(String name) {
@@ -263,6 +274,7 @@ final class TransactionState {
         open.rollbackTo(savepoint.mark());
         deferred.rollbackTo(savepoint.owed());
         temporary.rollbackTo(savepoint.temporary());
+        settings.rollbackTo(savepoint.settings());
         SchemaTransaction own = changes;
         if (own != null) {
             own.restore();
@@ -386,9 +398,7 @@ final class TransactionState {
 
     /// Outside of a transaction block the modes of the next transaction are the session's.
     String settingInEffect(String name) {
-        boolean ofTransaction =
-                name.equals("transaction_isolation") || name.equals("transaction_read_only");
-        return ofTransaction && !explicit ? "default_" + name : name;
+        return Settings.isOfTransaction(name) && !explicit ? "default_" + name : name;
     }
 
     private Isolation isolation() {

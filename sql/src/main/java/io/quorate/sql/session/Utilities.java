@@ -255,12 +255,13 @@ final class Utilities {
         if (set.name().equals("session_authorization") || set.name().equals("role")) {
             return setRole(set);
         }
-        if (set.values().isEmpty()) {
-            settings.reset(set.name());
-            return "SET";
-        }
+
         if (set.local() && !transactions.isExplicit()) {
             warn("25P01", "SET LOCAL can only be used in transaction blocks");
+            return "SET";
+        }
+        if (set.values().isEmpty()) {
+            settings.reset(set.name(), set.local());
             return "SET";
         }
         List<String> parts = new ArrayList<>();
@@ -322,7 +323,7 @@ final class Utilities {
         if (name.equals("all")) {
             settings.resetAll();
         } else if (!name.equals("role") && !name.equals("session_authorization")) {
-            settings.reset(name);
+            settings.reset(name, false);
         }
         return "RESET";
     }
