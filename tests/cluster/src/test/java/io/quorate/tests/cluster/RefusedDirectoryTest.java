@@ -27,8 +27,12 @@ final class RefusedDirectoryTest {
     private static final String FOR_GOOD = "Give every node its own data directory";
     private static final String NEWER_RELEASE = "Start the release that wrote it, or a newer one.";
     private static final byte NEWER = 99;
+    private static final int PORTS = 16;
 
     private final List<Attempt> attempts = new ArrayList<>();
+
+    /// Taken at once: a port looks free until its process has come to listen, and could be drawn twice.
+    private final List<Integer> ports = new ArrayList<>();
 
     @TempDir private Path top = Path.of("");
 
@@ -40,6 +44,7 @@ final class RefusedDirectoryTest {
         Path sound;
         try (NodeProcesses running = new NodeProcesses(MAIN, 1, top, null)) {
             sound = running.directoryOf(0);
+            ports.addAll(FreePorts.take(PORTS));
             node(sound, "1", "quorate", "another process uses " + sound, OF_ITS_OWN);
             awaitRefusals();
         }
@@ -62,12 +67,11 @@ final class RefusedDirectoryTest {
     }
 
     private void node(Path data, String id, String cluster, String... words) throws IOException {
-        List<Integer> ports = FreePorts.take(2);
-        String address = "127.0.0.1:" + ports.getFirst();
+        String address = "127.0.0.1:" + ports.removeFirst();
         List<String> arguments = new ArrayList<>(List.of("node", "--id", id, "--cluster", cluster));
         arguments.addAll(List.of("--data", data.toString(), "--listen", address));
         arguments.addAll(List.of("--peers", id + "=" + address));
-        arguments.addAll(List.of("--pg-port", ports.getLast().toString()));
+        arguments.addAll(List.of("--pg-port", ports.removeFirst().toString()));
         launch(arguments, words);
     }
 
