@@ -30,8 +30,8 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     private final Env env;
     private final ClientChannel channel;
 
-    /// What was read together is handed over together: the session is woken once, and it sees the Sync behind an
-    /// Execute, which lets the statement commit by itself.
+    /// What was read together is handed over together, up to [#BATCH] messages: the session is woken once, and it
+    /// sees the Sync behind an Execute, which lets the statement commit by itself.
     private final Mailbox<List<FrontendMessage>> mailbox = new Mailbox<>();
 
     private final AtomicInteger waiting = new AtomicInteger();
@@ -83,7 +83,6 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     }
 
     private void fetch(long waitNanos) {
-
         if (mailbox.drain(env, scratch, 1, 0) == 0 && (waitNanos == 0 || await(waitNanos) == 0)) {
             return;
         }
