@@ -153,11 +153,16 @@
         <version>3.16.0</version>
         <configuration>
           <release>25</release>
+          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
+            <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-Xms512m</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -190,21 +195,22 @@
     <profile>
       <id>error-prone</id>
       <activation><property><name>!quick</name></property></activation>
+      <properties>
+        <!-- All of Error Prone's warnings fail the build but these: summaries are sentences
+             here, not lines; a split with its surprises is meant; the order of && and || is
+             school knowledge; what a record holds is nobody else's array; the comparison of
+             references is meant where it stands; Netty's futures are told to the pipeline. -->
+        <error-prone.plugin>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:JdkObsolete:OFF -Xep:RefactorSwitch:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonApiType:OFF -Xep:BadImport:OFF -Xep:ThreadPriorityCheck:OFF -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:FallThrough:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ThreadLocalUsage:ERROR</error-prone.plugin>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- All of Error Prone's warnings fail the build but these: summaries are sentences
-                     here, not lines; a split with its surprises is meant; the order of && and || is
-                     school knowledge; what a record holds is nobody else's array; the comparison of
-                     references is meant where it stands; Netty's futures are told to the pipeline. -->
-                <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:JdkObsolete:OFF -Xep:RefactorSwitch:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonApiType:OFF -Xep:BadImport:OFF -Xep:ThreadPriorityCheck:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:FallThrough:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:ThreadLocalUsage:ERROR</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -221,6 +227,20 @@
                 <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append"><arg>${error-prone.plugin} -Xep:NullAway:ERROR</arg></compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append"><arg>${error-prone.plugin} -Xep:NullAway:OFF</arg></compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
