@@ -120,6 +120,35 @@ class ProgramTest {
         return shown;
     }
 
+    /// Bit `i` of `filled` says whether region `i` of four has a row.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15})
+    void emptyRegionsHideNoRows(int filled) {
+        try (TxnWorld cluster = new TxnWorld(filled, List.of("k100", "k200", "k300"))) {
+            Map<String, String> rows = new TreeMap<>();
+            for (int region = 0; region < 4; region++) {
+                if ((filled >> region & 1) == 1) {
+                    rows.put(key(region * 100 + 50), "v");
+                }
+            }
+            cluster.put(1, rows);
+            assertThat(cluster.on(1, () -> listAll(cluster)))
+                    .isEqualTo(rows.keySet().stream().map(key -> key + "=v").toList());
+        }
+    }
+
+    private static List<String> listAll(TxnWorld cluster) {
+        Transaction transaction = cluster.node(1).begin(TxnWorld.REPEATABLE_READ);
+        transaction.beginStatement();
+        List<String> shown = new ArrayList<>();
+        try (ProgramCursor pieces = transaction.run(List.of(range(0, KEYS)), Program.of(LIST))) {
+            for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
+                shown.addAll(piece.result().toUtf8().lines().toList());
+            }
+        }
+        return shown;
+    }
+
     @Test
     void noProgramRunsWhereTheTransactionWrote() {
         try (TxnWorld cluster = new TxnWorld(1, List.of())) {

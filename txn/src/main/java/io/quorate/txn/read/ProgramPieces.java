@@ -155,13 +155,25 @@ public final class ProgramPieces implements ProgramCursor {
         List<KeyRange> divided = new ArrayList<>();
         int each = Math.max(1, PARTS / ranges.size());
         for (KeyRange range : ranges) {
-            SnapshotReader.Page last = reader.page(range, true, 1);
-            if (!last.rows().isEmpty()) {
-                ByteSlice key = last.rows().getFirst().key();
-                divided.addAll(KeyDivision.divide(range, key, each));
+            ByteSlice last = lastKey(range);
+            if (last != null) {
+                divided.addAll(KeyDivision.divide(range, last, each));
             }
         }
         addParts(divided);
+    }
+
+    /// Null if the range has no row. A page ends at a region's border, so an empty one does not mean that.
+    private @Nullable ByteSlice lastKey(KeyRange range) {
+        KeyRange rest = range;
+        while (rest != null) {
+            SnapshotReader.Page page = reader.page(rest, true, 1);
+            if (!page.rows().isEmpty()) {
+                return page.rows().getFirst().key();
+            }
+            rest = page.rest();
+        }
+        return null;
     }
 
     /// In place of the ranges that there were.
