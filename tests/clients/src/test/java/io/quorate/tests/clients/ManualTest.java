@@ -1,0 +1,136 @@
+package io.quorate.tests.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Checks the README and the manual against the product: examples run, and links lead somewhere.
+class ManualTest {
+    private static final Path ROOT = Path.of("../..");
+    private static final Pattern SQL = Pattern.compile("(?s)```sql\n(.*?)```");
+    private static final Pattern JAVA = Pattern.compile("(?s)```java\n(.*?)```");
+    private static final Pattern REFUSAL = Pattern.compile("(?m)\\| `([^`]+)` \\| (\\w{5}) \\|$");
+    private static final Pattern LINK = Pattern.compile("]\\(([\\w./-]*)(?:#([\\w-]+))?\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+
+    /// Not the shared one: examples split tables, move leaders and leave their objects behind.
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = new TestCluster();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster.close();
+    }
+
+    static List<Path> pages() throws IOException {
+        try (Stream<Path> top = Files.list(ROOT);
+                Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+            return Stream.concat(top, docs)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void sqlExamplesRun(Path page) throws Exception {
+        try (Connection connection = cluster.connect();
+                Statement statement = connection.createStatement()) {
+            runExamples(statement, page, "page" + pages().indexOf(page));
+        }
+    }
+
+    @Test
+    void missingFeaturesFailAsListed() throws Exception {
+        Path page = ROOT.resolve("docs/compatibility.md");
+        List<MatchResult> rows = find(REFUSAL, page);
+        List<String> wrong = new ArrayList<>();
+        try (Connection connection = cluster.connect();
+                Statement statement = connection.createStatement()) {
+            runExamples(statement, page, "missing");
+            connection.setAutoCommit(false);
+            for (MatchResult row : rows) {
+                try {
+                    statement.execute(row.group(1));
+                    wrong.add(row.group(1) + ": succeeds");
+                } catch (SQLException error) {
+                    if (!row.group(2).equals(error.getSQLState())) {
+                        wrong.add(row.group(1) + ": " + error.getSQLState() + " " + error);
+                    }
+                }
+                connection.rollback();
+            }
+        }
+        assertThat(rows).isNotEmpty();
+        assertThat(wrong).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void javaExamplesAreTheTestedCode(Path page) throws IOException {
+        String tested =
+                Files.readString(
+                        Path.of("src/test/java/io/quorate/tests/clients/ManualJavaTest.java"));
+        for (MatchResult block : find(JAVA, page)) {
+            assertThat(tested).containsIgnoringWhitespaces(block.group(1));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void linksResolve(Path page) throws IOException {
+        for (MatchResult link : find(LINK, page)) {
+            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+            assertThat(target).exists();
+            if (link.group(2) != null) {
+                assertThat(find(HEADING, target))
+                        .map(heading -> anchor(heading.group(1)))
+                        .contains(link.group(2));
+            }
+        }
+    }
+
+    /// Sends the statements one by one, as psql does. A semicolon at the end of a line ends one.
+    private static void runExamples(Statement statement, Path page, String schema)
+            throws IOException, SQLException {
+        statement.execute("CREATE SCHEMA " + schema);
+        statement.execute("SET search_path = " + schema);
+        for (MatchResult block : find(SQL, page)) {
+            for (String sql : block.group(1).split("; *(--.*)?\n")) {
+                assertThatCode(() -> statement.execute(sql))
+                        .as("%s", sql)
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+
+    private static List<MatchResult> find(Pattern pattern, Path page) throws IOException {
+        return pattern.matcher(Files.readString(page)).results().toList();
+    }
+}
