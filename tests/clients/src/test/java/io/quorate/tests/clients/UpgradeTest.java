@@ -1,0 +1,166 @@
+package io.quorate.tests.clients;
+
+import static io.quorate.tests.clients.Rows.execute;
+import static io.quorate.tests.clients.Rows.query;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.quorate.server.node.LocalCluster;
+import io.quorate.server.node.NodeFaults;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Opens a data directory written by release 0ce4d19f. `upgrade/record.sh` records the fixture.
+class UpgradeTest {
+    private static final Path FIXTURE = Path.of("src/test/resources/upgrade/0ce4d19f");
+
+    /// The id that `quorate start` gives its cluster.
+    private static final long CLUSTER_ID = 0xacdad6d1L;
+
+    @Test
+    void releasedDataIsReadWrittenAlteredAndReopened(@TempDir Path data) throws Exception {
+        unpack(data);
+        List<String> beforeRestart;
+        try (LocalCluster cluster = start(data);
+                Connection first = connect(cluster, 0);
+                Connection second = connect(cluster, 1)) {
+            assertThat(reads(first))
+                    .containsExactlyElementsOf(
+                            Files.readAllLines(FIXTURE.resolve("reads.out"), UTF_8));
+            enforcesConstraints(second);
+            writes(second);
+            alters(first);
+            beforeRestart = reads(first);
+        }
+        try (LocalCluster cluster = start(data);
+                Connection third = connect(cluster, 2)) {
+            assertThat(reads(third)).containsExactlyElementsOf(beforeRestart);
+            enforcesConstraints(third);
+        }
+    }
+
+    private static void enforcesConstraints(Connection connection) {
+        fails(connection, "23505", "INSERT INTO customer (name) VALUES ('ANN')");
+        fails(
+                connection,
+                "23505",
+                "INSERT INTO customer (name, email) VALUES ('X', 'a@example.com')");
+        fails(connection, "23505", "INSERT INTO shop.orders (invoice) VALUES (1010)");
+        fails(connection, "23514", "INSERT INTO customer (name) VALUES ('')");
+        fails(connection, "23514", "INSERT INTO every_type (id, po) VALUES (9, 0)");
+        fails(connection, "23514", "INSERT INTO event VALUES ('2030-01-01')");
+        fails(connection, "23503", "INSERT INTO shop.orders (customer, invoice) VALUES (-1, 1)");
+        fails(connection, "428C9", "INSERT INTO shop.orders (id) VALUES (99)");
+        fails(connection, "44000", "INSERT INTO happy (name, mood) VALUES ('X', 'sad')");
+        fails(connection, "55000", "SELECT * FROM unfilled");
+    }
+
+    private static void writes(Connection connection) throws SQLException {
+        assertThat(
+                        query(
+                                connection,
+                                "INSERT INTO customer (name) VALUES ('Di') RETURNING id > 3, mood, since, due, shout, level"))
+                .containsExactly("t|calm|2024-01-01 00:00:00+00|2024-01-02|DI|3");
+        execute(connection, "SET search_path = shop, public");
+        assertThat(
+                        query(
+                                connection,
+                                "INSERT INTO shop.orders (customer) VALUES (1) RETURNING id > 40, invoice > 1390, quantity"))
+                .containsExactly("t|t|1");
+        execute(
+                connection,
+                "UPDATE every_type SET id = id + 10",
+                "DELETE FROM customer WHERE name = 'Bob'",
+                "INSERT INTO event VALUES ('2024-07-07', 'CLICK', 4)",
+                "INSERT INTO note VALUES ('new')",
+                "REFRESH MATERIALIZED VIEW moods");
+        assertThat(query(connection, "SELECT count(*) FROM shop.orders")).containsExactly("20");
+        assertThat(query(connection, "SELECT n FROM event_click ORDER BY n"))
+                .containsExactly("2", "4");
+        assertThat(query(connection, "SELECT count(*) FROM note")).containsExactly("2");
+        assertThat(query(connection, "SELECT * FROM moods ORDER BY 1"))
+                .containsExactly("calm|2", "happy|1");
+    }
+
+    private static void alters(Connection connection) throws SQLException {
+        execute(
+                connection,
+                "ALTER TYPE light RENAME VALUE 'bright' TO 'on'",
+                "ALTER TABLE customer ADD score int DEFAULT 7",
+                "ALTER TABLE every_type ALTER i2 TYPE bigint",
+                "CREATE INDEX ON shop.orders (price)",
+                "ALTER TABLE shop.orders SPLIT AT (20)",
+                "DROP INDEX customer_order");
+        assertThat(query(connection, "SELECT sum(score) FROM customer")).containsExactly("21");
+        assertThat(query(connection, "SELECT id FROM shop.orders WHERE price = 0"))
+                .containsExactly("20");
+    }
+
+    /// Each query of `reads.sql`, followed by its rows.
+    private static List<String> reads(Connection connection) throws IOException, SQLException {
+        List<String> lines = new ArrayList<>();
+        for (String sql : Files.readAllLines(FIXTURE.resolve("reads.sql"), UTF_8)) {
+            lines.add(sql);
+            lines.addAll(query(connection, sql));
+        }
+        return lines;
+    }
+
+    private static void fails(Connection connection, String sqlState, String sql) {
+        assertThatExceptionOfType(SQLException.class)
+                .as(sql)
+                .isThrownBy(() -> execute(connection, sql))
+                .satisfies(error ->
+                        assertThat(error.getSQLState()).as("%s", error).isEqualTo(sqlState));
+    }
+
+    private static LocalCluster start(Path data) {
+        LocalCluster cluster =
+                LocalCluster.start(
+                        3,
+                        data,
+                        CLUSTER_ID,
+                        NodeFaults.NONE,
+                        (node, reason, cause) -> {
+                            throw new AssertionError(node + " halts: " + reason, cause);
+                        });
+        cluster.listen("127.0.0.1", 0, true);
+        return cluster;
+    }
+
+    private static Connection connect(LocalCluster cluster, int node) throws SQLException {
+        int port = cluster.nodes().get(node).port();
+        Connection connection =
+                DriverManager.getConnection(
+                        "jdbc:postgresql://127.0.0.1:" + port + "/quorate?user=quorate");
+        execute(connection, "SET TimeZone = 'UTC'");
+        return connection;
+    }
+
+    private static void unpack(Path data) throws IOException {
+        try (ZipInputStream archive =
+                new ZipInputStream(Files.newInputStream(FIXTURE.resolve("data.zip")))) {
+            for (ZipEntry entry = archive.getNextEntry();
+                    entry != null;
+                    entry = archive.getNextEntry()) {
+                Path target = data.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(archive, target);
+                }
+            }
+        }
+    }
+}

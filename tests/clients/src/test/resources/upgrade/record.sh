@@ -1,0 +1,34 @@
+#!/bin/bash
+# Records an upgrade fixture: data.zip, a three-node data directory, and reads.out, what the release
+# that wrote it answers to reads.sql. Needs psql and jar.
+#
+# Usage: record.sh FIXTURE_DIRECTORY PORT COMMAND...
+# COMMAND is the `quorate` launcher of a build of that release.
+# RocksDB writes the host name into SST files: run this in a container or UTS namespace.
+set -euo pipefail
+fixture=$(realpath "$1")
+port=$2
+shift 2
+data=$(mktemp -d)
+server=
+trap '[ -z "$server" ] || kill -KILL "$server"; rm -rf "$data"' EXIT
+
+sql() { PGTZ=UTC psql -X -q -At -P null=null -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$port" -U quorate "$@"; }
+start() {
+    "$@" start --data "$data" --pg-port "$port" &
+    server=$!
+    until sql -c 'SELECT 1' >/dev/null 2>&1; do kill -0 "$server"; sleep 1; done
+}
+stop() { kill "-$1" "$server"; wait "$server" || true; server=; }
+
+start "$@"
+sql -f "$fixture/flushed.sql"
+stop TERM
+start "$@"
+sql -f "$fixture/logged.sql"
+sql --echo-queries -f "$fixture/reads.sql" >"$fixture/reads.out"
+stop KILL
+
+# Diagnostic logs name the machine, and no release reads them.
+find "$data" -type f \( -name 'LOG*' -o -name 'quorate*.log' \) -delete
+jar --create --no-manifest --file "$fixture/data.zip" -C "$data" .
