@@ -132,7 +132,8 @@ public enum ErrorCode {
     CANNOT_CONNECT_NOW("57P03", Retry.TRANSACTION),
     IO_ERROR("58030", Retry.NEVER),
     INTERNAL_ERROR("XX000", Retry.NEVER),
-    DATA_CORRUPTED("XX001", Retry.NEVER);
+    DATA_CORRUPTED("XX001", Retry.NEVER),
+    INDEX_CORRUPTED("XX002", Retry.NEVER);
 
     private final String sqlState;
     private final Retry retry;

@@ -193,6 +193,10 @@ public final class DdlExecutor {
         indexes.create(statement, table, session);
     }
 
+    public IndexRebuilds rebuilds() {
+        return new IndexRebuilds(meta);
+    }
+
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
         return switch (statement) {

@@ -4,6 +4,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.List;
@@ -54,7 +55,11 @@ public final class RowConversion {
         }
         for (PlanNode.NamedCheck check : checks) {
             if (Boolean.FALSE.equals(check.condition().evaluate(frame, row))) {
-                throw isViolated(after, check.name());
+                throw check.kind() == BoundCheck.Kind.ROUTE
+                        ? new QuorateException(
+                                ErrorCode.CHECK_VIOLATION,
+                                "no partition of relation \"" + check.name() + "\" found for row")
+                        : isViolated(after, check.name());
             }
         }
         return row;

@@ -88,6 +88,7 @@ final class Statements {
             case "lock" -> grammar.session.lock();
             case "vacuum" -> grammar.utilities.vacuum();
             case "analyze", "analyse" -> grammar.utilities.analyze();
+            case "admin" -> grammar.utilities.admin();
             case "reindex" -> grammar.utilities.reindex();
             case "cluster" -> grammar.utilities.cluster();
             case "checkpoint" -> grammar.utilities.checkpoint();

@@ -218,6 +218,12 @@ final class UtilityStatements {
         return new UtilityStatement.Vacuum(false, options, vacuumTargets(), position);
     }
 
+    Statement admin() {
+        int position = tokens.next().position();
+        tokens.expect("check", "table");
+        return new UtilityStatement.CheckTables(grammar.names.qualifiedList(), position);
+    }
+
     Statement reindex() {
         int position = tokens.next().position();
         if (tokens.at("(")) {

@@ -96,7 +96,7 @@ final class SchemaStatements implements DdlSession {
     }
 
     /// @param isLocal whether the statement is about temporary objects only
-    private void begin(boolean isLocal) {
+    void begin(boolean isLocal) {
         changes().workLocally(isLocal);
         session.calls().beginStatement(transactions.schema());
     }
@@ -464,7 +464,8 @@ final class SchemaStatements implements DdlSession {
         }
     }
 
-    void requireIndex(QualifiedName name, Schema schema) {
+    /// Returns the table of the index.
+    TableDescriptor requireIndex(QualifiedName name, Schema schema) {
         List<String> qualifier = name.qualifier();
         TableDescriptor table =
                 schema.findTableOfIndex(
@@ -474,6 +475,7 @@ final class SchemaStatements implements DdlSession {
         if (table == null) {
             throw missing(name);
         }
+        return table;
     }
 
     private static QuorateException missing(QualifiedName name) {

@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.SessionStatement;
@@ -37,6 +36,7 @@ final class Utilities {
     private final Settings settings;
     private final TransactionState transactions;
     private final SchemaStatements schemaStatements;
+    private final IntegrityStatements integrity;
     private final CopyStatements copies;
     private final Explanations explanations;
     private final CursorStatements cursors;
@@ -53,6 +53,7 @@ final class Utilities {
         this.settings = settings;
         this.transactions = transactions;
         schemaStatements = new SchemaStatements(session, services, transactions);
+        integrity = new IntegrityStatements(session, services, transactions, schemaStatements);
         copies = new CopyStatements(session, services, transactions);
         prepared = new PrepareStatements(session, schemaStatements);
         explanations = new Explanations(session, services, prepared);
@@ -115,7 +116,8 @@ final class Utilities {
             case UtilityStatement.DeclareCursor declare -> done(cursors.declare(declare));
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
-            case UtilityStatement.Rebuild rebuild -> done(rebuild(rebuild));
+            case UtilityStatement.Rebuild rebuild -> done(integrity.rebuild(rebuild));
+            case UtilityStatement.CheckTables check -> done(integrity.check(check));
             case UtilityStatement.Do code -> throw unsupported("DO", code.position());
             case UtilityStatement.Call call -> throw unsupported("CALL", call.position());
             case Statement.Unsupported other ->
@@ -396,22 +398,6 @@ final class Utilities {
             schemaStatements.analyze(vacuum.targets());
         }
         return vacuum.vacuum() ? "VACUUM" : "ANALYZE";
-    }
-
-    /// REINDEX means nothing here, like VACUUM. CLUSTER would: rows lie in the order of the primary key.
-    private String rebuild(UtilityStatement.Rebuild rebuild) {
-        QualifiedName name = rebuild.name();
-        if (name == null || rebuild.command().equals("cluster")) {
-            throw unsupported(rebuild.command(), rebuild.position());
-        }
-        Schema schema = transactions.schema();
-        if (rebuild.command().equals("reindex table")) {
-            schemaStatements.requireRelation(name, schema);
-        } else if (rebuild.command().equals("reindex index")) {
-            schemaStatements.requireIndex(name, schema);
-        }
-        notice("NOTICE", "00000", "indexes never have to be rebuilt");
-        return "REINDEX";
     }
 
     private void warn(String sqlState, String message) {

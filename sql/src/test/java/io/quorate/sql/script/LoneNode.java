@@ -60,6 +60,10 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
         return engine(new Planner());
     }
 
+    MemoryStore store() {
+        return store;
+    }
+
     CatalogFollower follower() {
         return new CatalogFollower(store);
     }

@@ -122,6 +122,13 @@ public sealed interface UtilityStatement extends Statement {
     record Rebuild(String command, @Nullable QualifiedName name, int position)
             implements UtilityStatement {}
 
+    /// ADMIN CHECK TABLE.
+    record CheckTables(List<QualifiedName> tables, int position) implements UtilityStatement {
+        public CheckTables {
+            tables = List.copyOf(tables);
+        }
+    }
+
     record Checkpoint(int position) implements UtilityStatement {}
 
     /// `DO [LANGUAGE l] $$…$$`.

@@ -1,0 +1,116 @@
+package io.quorate.sql.integrity;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeText;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes stored rows and verifies what can be told from a row alone.
+///
+/// @param revalidation as in [TableCheck#run]
+record CheckedRows(
+        TableRows rows, UnaryOperator<@Nullable Object[]> revalidation, SessionFormat format) {
+
+    /// @param values with the hidden columns of indexes
+    record Row(ByteSlice key, @Nullable Object[] values, int storedBytes) {}
+
+    TableDescriptor table() {
+        return rows.table();
+    }
+
+    Row read(ByteSlice key, ByteSlice value) {
+        Row stored;
+        try {
+            stored = new Row(key, rows.decode(key, value), key.length() + value.length());
+        } catch (CorruptBytes cause) {
+            throw corrupt("a row cannot be decoded: " + cause.getMessage())
+                    .withDetail("Row " + hex(key) + ".");
+        }
+        Row computed = new Row(key, revalidate(stored), stored.storedBytes());
+        List<ColumnDescriptor> columns = table().visibleColumns();
+        for (int i = 0; i < columns.size(); i++) {
+            ColumnDescriptor column = columns.get(i);
+            if (column.isGenerated()
+                    && differ(column.type(), stored.values()[i], computed.values()[i])) {
+                throw corrupt(
+                        "generated column \"" + column.name() + "\" differs from its expression",
+                        stored);
+            }
+        }
+        if (!table().hasHiddenRowId() && !rows.rowKey(stored.values()).equals(key)) {
+            throw corrupt("a row is stored under the wrong key", stored);
+        }
+        return computed;
+    }
+
+    private @Nullable Object[] revalidate(Row stored) {
+        try {
+            return revalidation.apply(stored.values());
+        } catch (QuorateException error) {
+            // Only data exceptions and constraint violations are about the row; a cancellation is
+            // not.
+            String state = error.code().sqlState();
+            if (state.startsWith("22") || state.startsWith("23")) {
+                throw corrupt(error.message(), stored).withObject(error.object());
+            }
+            throw error;
+        }
+    }
+
+    private static boolean differ(SqlType type, @Nullable Object left, @Nullable Object right) {
+        if (left == null || right == null) {
+            return left != right;
+        }
+        // As text, because not every type has an equality.
+        return !TypeText.encode(type, left, SessionFormat.DEFAULT)
+                .equals(TypeText.encode(type, right, SessionFormat.DEFAULT));
+    }
+
+    QuorateException corrupt(String problem, Row row) {
+        return corrupt(problem).withDetail("Row " + identify(row) + ".");
+    }
+
+    QuorateException corrupt(String problem) {
+        return new QuorateException(
+                ErrorCode.DATA_CORRUPTED,
+                "table \"" + table().name() + "\" is inconsistent: " + problem);
+    }
+
+    /// The primary key, or all columns of a table without one.
+    String identify(Row row) {
+        return describe(
+                table().hasHiddenRowId()
+                        ? IntStream.range(0, table().visibleColumns().size()).toArray()
+                        : table().positionsOf(table().primary()),
+                row.values());
+    }
+
+    /// `(a, b)=(1, 2)`.
+    String describe(int[] positions, @Nullable Object[] values) {
+        StringJoiner names = new StringJoiner(", ", "(", ")");
+        StringJoiner texts = new StringJoiner(", ", "(", ")");
+        for (int position : positions) {
+            ColumnDescriptor column = table().columns().get(position);
+            Object value = values[position];
+            names.add(column.indexedAs());
+            texts.add(value == null ? "null" : TypeText.encode(column.type(), value, format));
+        }
+        return names + "=" + texts;
+    }
+
+    static String hex(ByteSlice key) {
+        return "\\x" + HexFormat.of().formatHex(key.toByteArray());
+    }
+}

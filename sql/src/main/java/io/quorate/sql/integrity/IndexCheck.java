@@ -1,0 +1,181 @@
+package io.quorate.sql.integrity;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.txn.api.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/// Compares a secondary index with its table. Every row's entry is looked up, and then the entries are
+/// counted. Entries are traced back to their rows only if there are too many.
+final class IndexCheck {
+    private final CheckedRows table;
+    private final TableRows rows;
+    private final IndexDescriptor index;
+    private final int[] positions;
+    private final Transaction transaction;
+    private long expectedEntries;
+
+    IndexCheck(CheckedRows table, IndexDescriptor index, Transaction transaction) {
+        this.table = table;
+        this.rows = table.rows();
+        this.index = index;
+        this.positions = table.table().positionsOf(index);
+        this.transaction = transaction;
+    }
+
+    void expectEntry(CheckedRows.Row row, Lookups lookups) {
+        if (!rows.isIn(index, row.values())) {
+            return;
+        }
+        expectedEntries++;
+        TableRows.IndexEntry entry = rows.entry(index, row.values(), row.key());
+        lookups.add(
+                entry.key(),
+                row.storedBytes(),
+                value -> {
+                    if (entry.value().equals(value)) {
+                        return;
+                    }
+                    if (value != null && isBackedByRow(entry.key(), value)) {
+                        throw duplicate(row.values());
+                    }
+                    throw corrupt(value == null ? "lacks an entry" : "has a wrong entry")
+                            .withDetail(
+                                    "Key "
+                                            + table.describe(positions, row.values())
+                                            + " of row "
+                                            + table.identify(row)
+                                            + ".");
+                });
+    }
+
+    /// Called after the lookups for all rows.
+    void finish() {
+        long entries = countEntries();
+        if (entries == expectedEntries) {
+            return;
+        }
+        try (Transaction.RowCursor cursor = scan()) {
+            for (KeyValue entry = cursor.next(); entry != null; entry = cursor.next()) {
+                Cancellation.step();
+                if (!isBackedByRow(entry.key(), entry.value())) {
+                    throw corrupt("has a dangling entry")
+                            .withDetail(
+                                    "Key "
+                                            + table.describe(
+                                                    positions, decode(entry.key(), entry.value()))
+                                            + ".");
+                }
+            }
+        }
+        throw corrupt("has " + entries + " entries for " + expectedEntries + " rows");
+    }
+
+    /// The index of a deferrable constraint can hold duplicates; they are adjacent.
+    private long countEntries() {
+        boolean mayHoldDuplicates = index.isDistinct() && !index.unique();
+        long count = 0;
+        ByteSlice previous = null;
+        @Nullable Object @Nullable [] duplicated = null;
+        try (Transaction.RowCursor cursor = scan()) {
+            for (KeyValue entry = cursor.next(); entry != null; entry = cursor.next()) {
+                Cancellation.step();
+                count++;
+                if (mayHoldDuplicates) {
+                    @Nullable Object[] values = decode(entry.key(), entry.value());
+                    ByteSlice current = uniqueKey(values);
+                    if (current != null && current.equals(previous) && duplicated == null) {
+                        duplicated = values;
+                    }
+                    previous = current;
+                }
+            }
+        }
+        // With surplus entries, a duplicate may be a dangling one.
+        if (duplicated != null && count == expectedEntries) {
+            throw duplicate(duplicated);
+        }
+        return count;
+    }
+
+    /// Null if a column is NULL.
+    private @Nullable ByteSlice uniqueKey(@Nullable Object[] row) {
+        @Nullable Object[] values = new Object[positions.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = row[positions[i]];
+            if (values[i] == null) {
+                return null;
+            }
+        }
+        return rows.prefix(index, values);
+    }
+
+    private Transaction.RowCursor scan() {
+        return transaction.scan(Keys.ofIndex(table.table(), index), false, 0);
+    }
+
+    private boolean isBackedByRow(ByteSlice key, ByteSlice value) {
+        ByteSlice rowKey = rowKeyOf(key, value);
+        ByteSlice stored = transaction.get(rowKey);
+        if (stored == null) {
+            return false;
+        }
+        @Nullable Object[] row = table.read(rowKey, stored).values();
+        TableRows.IndexEntry expected = rows.entry(index, row, rowKey);
+        return rows.isIn(index, row)
+                && expected.key().equals(key)
+                && expected.value().equals(value);
+    }
+
+    private @Nullable Object[] decode(ByteSlice key, ByteSlice value) {
+        try {
+            return rows.decodeEntry(index, key, value);
+        } catch (CorruptBytes cause) {
+            throw undecodable(key, cause);
+        }
+    }
+
+    private ByteSlice rowKeyOf(ByteSlice key, ByteSlice value) {
+        try {
+            return rows.rowKeyOf(index, key, value);
+        } catch (CorruptBytes cause) {
+            throw undecodable(key, cause);
+        }
+    }
+
+    private QuorateException undecodable(ByteSlice key, CorruptBytes cause) {
+        return corrupt("has an entry that cannot be decoded")
+                .withDetail("Key " + CheckedRows.hex(key) + ": " + cause.getMessage() + ".");
+    }
+
+    private QuorateException duplicate(@Nullable Object[] row) {
+        return table.corrupt("unique constraint \"" + index.name() + "\" is violated")
+                .withDetail("Key " + table.describe(positions, row) + " is duplicated.")
+                .withObject(object());
+    }
+
+    private QuorateException corrupt(String problem) {
+        return new QuorateException(
+                        ErrorCode.INDEX_CORRUPTED,
+                        "index \""
+                                + index.name()
+                                + "\" of table \""
+                                + table.table().name()
+                                + "\" "
+                                + problem)
+                .withHint("Rebuild the index with REINDEX.")
+                .withObject(object());
+    }
+
+    private ErrorObject object() {
+        return ErrorObject.ofConstraint(table.table().schema(), table.table().name(), index.name());
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorate.sql.integrity;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Checks tables at the read timestamp of a transaction, holding one page of rows and one batch of lookups.
+public final class TableCheck {
+    private final Transaction transaction;
+    private final Schema schema;
+    private final SessionFormat format;
+
+    public TableCheck(Transaction transaction, Schema schema, SessionFormat format) {
+        this.transaction = transaction;
+        this.schema = schema;
+        this.format = format;
+    }
+
+    /// Throws at the first inconsistency: XX001 for a row or constraint, XX002 for an index.
+    ///
+    /// @param revalidation copies a row and recomputes its generated and hidden columns; throws if it
+    ///     violates NOT NULL, a CHECK, a domain or the partition bounds
+    public void run(TableDescriptor table, UnaryOperator<@Nullable Object[]> revalidation) {
+        CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format);
+        List<IndexCheck> indexes =
+                table.secondary().stream()
+                        .map(index -> new IndexCheck(rows, index, transaction))
+                        .toList();
+        List<ForeignKeyCheck> foreignKeys =
+                table.foreignKeys().stream()
+                        .map(key -> new ForeignKeyCheck(rows, key, schema))
+                        .toList();
+        Lookups lookups = new Lookups(transaction);
+        try (Transaction.RowCursor cursor =
+                transaction.scan(Keys.ofIndex(table, table.primary()), false, 0)) {
+            for (KeyValue stored = cursor.next(); stored != null; stored = cursor.next()) {
+                Cancellation.step();
+                CheckedRows.Row row = rows.read(stored.key(), stored.value());
+                indexes.forEach(index -> index.expectEntry(row, lookups));
+                foreignKeys.forEach(key -> key.expectReferenced(row, lookups));
+            }
+        }
+        lookups.flush();
+        indexes.forEach(IndexCheck::finish);
+    }
+}

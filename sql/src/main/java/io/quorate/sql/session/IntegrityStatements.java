@@ -1,0 +1,137 @@
+package io.quorate.sql.session;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.BindContext;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.exec.ExecutionContext;
+import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.integrity.TableCheck;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import java.util.List;
+import java.util.Map;
+
+/// ADMIN CHECK TABLE and REINDEX. A partition stands for the table that holds its rows.
+final class IntegrityStatements {
+    private final SqlSession session;
+    private final Services services;
+    private final TransactionState transactions;
+    private final SchemaStatements statements;
+
+    IntegrityStatements(
+            SqlSession session,
+            Services services,
+            TransactionState transactions,
+            SchemaStatements statements) {
+        this.session = session;
+        this.services = services;
+        this.transactions = transactions;
+        this.statements = statements;
+    }
+
+    /// Returns the command tag.
+    String check(UtilityStatement.CheckTables statement) {
+        Schema schema = transactions.schema();
+        List<TableDescriptor> tables =
+                statement.tables().stream().map(name -> table(name, schema)).toList();
+        tables.forEach(table -> refusePending(table, schema));
+        session.calls().beginStatement(schema);
+        ExecutionContext context = statements.context(schema);
+        TableCheck check = new TableCheck(context.transaction(), schema, session.format());
+        for (TableDescriptor table : tables) {
+            check.run(table, revalidation(table, schema).in(context));
+        }
+        return "ADMIN CHECK TABLE";
+    }
+
+    /// A constraint need not hold while its deferred checks are pending.
+    private void refusePending(TableDescriptor table, Schema schema) {
+        statements.refusePending(table, "ADMIN CHECK TABLE");
+        for (ForeignKeyDescriptor key : table.foreignKeys()) {
+            statements.refusePending(
+                    Check.present(schema.table(key.referencedTable()), "a referenced table exists"),
+                    "check references to");
+        }
+    }
+
+    /// Converting rows from the table without its domains evaluates all constraints on a single row.
+    private RowConversion revalidation(TableDescriptor table, Schema schema) {
+        TableDescriptor plain =
+                table.withColumns(
+                        table.columns().stream().map(column -> column.withDomain(0)).toList(),
+                        table.nextColumnId());
+        BindContext context = new BindContext(schema, session.searchPath(), session.format());
+        return services.planner()
+                .conversion(services.binder().conversion(plain, table, Map.of(), context));
+    }
+
+    /// Returns the command tag. CLUSTER is refused: rows are always in primary key order.
+    String rebuild(UtilityStatement.Rebuild statement) {
+        QualifiedName name = statement.name();
+        if (name == null || statement.command().equals("cluster")) {
+            throw Utilities.unsupported(statement.command(), statement.position());
+        }
+        Schema schema = transactions.schema();
+        switch (statement.command()) {
+            case "reindex index" -> {
+                TableDescriptor table = statements.requireIndex(name, schema);
+                statements.begin(Schema.isTemporary(table.schema()));
+                services.ddl().rebuilds().rebuildIndex(table, name.last(), statements);
+            }
+            case "reindex table" -> {
+                // System catalogs are computed and have no indexes.
+                if (!(statements.requireRelation(name, schema) instanceof SystemView)) {
+                    rebuild(List.of(table(name, schema)));
+                }
+            }
+            case "reindex schema" -> rebuild(tablesIn(name.last(), schema));
+            case "reindex database" -> {
+                requireCurrentDatabase(name);
+                rebuild(List.copyOf(schema.tables()));
+            }
+            case "reindex system" -> requireCurrentDatabase(name);
+            default -> throw Check.unreachable("the parser knows no " + statement.command());
+        }
+        return "REINDEX";
+    }
+
+    private void rebuild(List<TableDescriptor> tables) {
+        statements.begin(tables.stream().allMatch(table -> Schema.isTemporary(table.schema())));
+        services.ddl().rebuilds().rebuildTables(tables, statements);
+    }
+
+    private static List<TableDescriptor> tablesIn(String written, Schema schema) {
+        String namespace = written.equals(Schema.TEMPORARY) ? schema.temporaryNamespace() : written;
+        if (namespace == null || !schema.hasNamespace(namespace)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + written + "\" does not exist");
+        }
+        return schema.tables().stream().filter(table -> table.schema().equals(namespace)).toList();
+    }
+
+    private void requireCurrentDatabase(QualifiedName name) {
+        if (!name.last().equals(services.database())) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "can only reindex the currently open database");
+        }
+    }
+
+    private TableDescriptor table(QualifiedName name, Schema schema) {
+        return switch (statements.requireRelation(name, schema)) {
+            case TableDescriptor table -> table;
+            case TablePart part -> part.table();
+            case ViewDescriptor _, SystemView _ ->
+                    throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "\"" + name.last() + "\" is not a table or materialized view");
+        };
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorate.sql.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.TableRows;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// ADMIN CHECK TABLE finds corruption that is planted below the SQL layer, and REINDEX repairs indexes.
+final class TableCheckTest {
+    private static final String CHECK = "ADMIN CHECK TABLE parent, t";
+
+    private final LoneNode node = new LoneNode();
+    private final Session session =
+            node.engine().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of());
+
+    @BeforeEach
+    void createTables() {
+        Statements.run(
+                session,
+                """
+                CREATE DOMAIN word AS text CHECK (VALUE <> '');
+                CREATE TABLE parent (id text PRIMARY KEY);
+                CREATE TABLE t (id text PRIMARY KEY, required text NOT NULL CHECK (required <> 'bad'),
+                    w word, ref text REFERENCES parent, u text UNIQUE, d text UNIQUE DEFERRABLE,
+                    g text GENERATED ALWAYS AS (upper(id)) STORED);
+                CREATE INDEX covering ON t (ref) INCLUDE (w);
+                INSERT INTO parent VALUES ('p');
+                INSERT INTO t SELECT 'k' || n, 'r', 'w', 'p', 'u' || n, 'd' || n FROM generate_series(1, 300) n;
+                INSERT INTO t (id, required) VALUES ('null1', 'r'), ('null2', 'r')
+                """);
+        assertConsistent();
+    }
+
+    @AfterEach
+    void close() {
+        session.close();
+    }
+
+    @Test
+    void findsAMissingEntryWhichEveryFormOfReindexRestores() {
+        for (String target :
+                List.of(
+                        "INDEX t_u_key",
+                        "INDEX t_pkey",
+                        "TABLE t",
+                        "SCHEMA public",
+                        "DATABASE " + QuorateSql.DATABASE)) {
+            write(raw ->
+                    raw.delete(entry("t_u_key", "k99", "r", "w", "p", "u99", "d99", "K99").key()));
+            assertThat(answer(CHECK))
+                    .contains(
+                            "XX002",
+                            "\"t_u_key\" of table \"t\" lacks an entry",
+                            "(u)=(u99) of row (id)=(k99)");
+            assertThat(answer("REINDEX " + target)).isEqualTo("REINDEX");
+            assertConsistent();
+            assertThat(answer("SELECT id FROM t WHERE u = 'u99'")).isEqualTo("id\nk99");
+        }
+    }
+
+    @Test
+    void findsDanglingEntries() {
+        for (String id : List.of("gone", "k1")) {
+            for (String index : List.of("t_u_key", "t_d_key", "covering")) {
+                put(entry(index, id, "r", "w", "other", "other", "d2", "K1"));
+                assertThat(answer(CHECK)).contains("XX002", index, "dangling");
+                Statements.run(session, "BEGIN; REINDEX TABLE t; " + CHECK + "; ROLLBACK");
+                assertThat(answer(CHECK)).contains("dangling");
+                Statements.run(session, "REINDEX INDEX " + index);
+                assertConsistent();
+            }
+        }
+    }
+
+    @Test
+    void findsAStaleIncludedColumn() {
+        put(entry("covering", "k1", "r", "stale", "p", "u1", "d1", "K1"));
+        assertThat(answer(CHECK)).contains("XX002", "covering", "wrong entry", "(id)=(k1)");
+    }
+
+    @Test
+    void findsAnEntryOutsideThePredicate() {
+        Statements.run(session, "CREATE INDEX partial ON t (upper(u)) WHERE id > 'k5'");
+        assertConsistent();
+        put(entry("partial", "k1", "r", "w", "p", "u1", "d1", "K1", "U1", true));
+        assertThat(answer(CHECK)).contains("XX002", "partial", "dangling", "(U1)");
+    }
+
+    @Test
+    void findsViolatedConstraints() {
+        assertThat(checkWith("x", null, "w", "p", "u", "d", "X"))
+                .contains("XX001", "\"required\"", "(id)=(x)");
+        assertThat(checkWith("x", "bad", "w", "p", "u", "d", "X"))
+                .contains("XX001", "t_required_check");
+        assertThat(checkWith("x", "r", "", "p", "u", "d", "X")).contains("XX001", "domain word");
+        assertThat(checkWith("x", "r", "w", "q", "u", "d", "X"))
+                .contains("XX001", "t_ref_fkey", "(ref)=(q)");
+        assertThat(checkWith("x", "r", "w", "p", "u", "d", "Y"))
+                .contains("XX001", "generated column \"g\"");
+        assertThat(checkWith("x", "r", "w", "p", "u", "d7", "X"))
+                .contains("XX001", "(d)=(d7) is duplicated");
+        assertThat(checkWith("x", "r", "w", "p", "u7", "d", "X"))
+                .contains("XX001", "(u)=(u7) is duplicated");
+    }
+
+    @Test
+    void findsARowOutsideAllPartitions() {
+        Statements.run(
+                session,
+                """
+                DROP TABLE t; CREATE TABLE t (id text PRIMARY KEY) PARTITION BY LIST (id);
+                CREATE TABLE t_a PARTITION OF t FOR VALUES IN ('a'); INSERT INTO t VALUES ('a')
+                """);
+        assertConsistent();
+        assertThat(checkWith("b")).contains("XX001", "no partition", "(id)=(b)");
+    }
+
+    @Test
+    void findsBytesThatDoNotDecode() {
+        write(raw ->
+                raw.put(
+                        entry("t_u_key", "k1", "r", "w", "p", "u1", "d1", "K1").key(),
+                        ByteSlice.of(9)));
+        assertThat(answer(CHECK)).contains("XX002", "cannot be decoded");
+        write(raw -> raw.put(rows().rowKey(new Object[] {"k1"}), ByteSlice.of(1, 4, 100)));
+        assertThat(answer(CHECK)).contains("XX001", "cannot be decoded");
+    }
+
+    @Test
+    void refusesWhatItCannotCheck() {
+        assertThat(answer("ADMIN CHECK TABLE t, nothing")).startsWith("ERROR 42P01");
+        assertThat(answer("ADMIN CHECK TABLE pg_class")).startsWith("ERROR 42809");
+        assertThat(answer("REINDEX SCHEMA nothing")).startsWith("ERROR 3F000");
+        assertThat(answer("REINDEX DATABASE other")).startsWith("ERROR 0A000");
+        assertThat(answer("BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE t SET d = 'same'; " + CHECK))
+                .contains("ERROR 55006");
+    }
+
+    /// The result of the check while `t` has one more row, with all its index entries.
+    private String checkWith(Object... row) {
+        TableRows rows = rows();
+        Map<ByteSlice, ByteSlice> planted =
+                new TreeMap<>(Map.of(rows.rowKey(row), rows.rowValue(row)));
+        for (IndexDescriptor index : rows.table().secondary()) {
+            TableRows.IndexEntry entry = entry(index.name(), row);
+            planted.put(entry.key(), entry.value());
+        }
+        write(raw -> planted.forEach(raw::put));
+        String result = answer(CHECK);
+        write(raw -> planted.keySet().forEach(raw::delete));
+        return result;
+    }
+
+    private TableRows.IndexEntry entry(String name, Object... row) {
+        TableRows rows = rows();
+        IndexDescriptor index =
+                rows.table().secondary().stream()
+                        .filter(each -> each.name().equals(name))
+                        .findFirst()
+                        .orElseThrow();
+        return rows.entry(index, row, rows.rowKey(row));
+    }
+
+    private TableRows rows() {
+        return new TableRows(
+                (TableDescriptor) node.follower().follow().find("public", "t", List.of()));
+    }
+
+    private void put(TableRows.IndexEntry entry) {
+        write(raw -> raw.put(entry.key(), entry.value()));
+    }
+
+    private void write(Consumer<Transaction> writes) {
+        Transaction raw = node.store().readAt(node.next());
+        writes.accept(raw);
+        raw.commit(Timestamp.MAX);
+    }
+
+    private void assertConsistent() {
+        assertThat(answer(CHECK)).isEqualTo("ADMIN CHECK TABLE");
+    }
+
+    private String answer(String sql) {
+        return String.join("\n", SessionScriptTest.answer(session, sql));
+    }
+}
