@@ -42,8 +42,8 @@ public final class CatalogStore {
     }
 
     /// Waits until nobody else changes the schema, and keeps others from it until the transaction ends.
-    public void takeTurn(Transaction transaction) {
-        transaction.lock(List.of(TURN_KEY), WaitPolicy.WAIT);
+    public void takeTurn(Transaction transaction, WaitPolicy wait) {
+        transaction.lock(List.of(TURN_KEY), wait);
         // Whoever locks a key reads its newest value, past all locks since: a value keeps that
         // short.
         transaction.put(TURN_KEY, TAKEN);

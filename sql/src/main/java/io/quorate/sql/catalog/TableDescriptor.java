@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// A table at one moment.
 ///
 /// @param oid `pg_class.oid` and the first number of its keys
-/// @param version grows with every change of this descriptor
+/// @param version grows with every committed change of the table, statistics and write blocks aside
 /// @param columns in order of their position, hidden ones last, without dropped ones; they count as used for `nextColumnId`
 /// @param primary the index that holds the rows
 /// @param secondary further indexes, all of them complete
@@ -172,8 +172,9 @@ public record TableDescriptor(
         return change().schema(newSchema).build();
     }
 
+    /// Keeps the version: rows written before a block are valid after it, unless a change commits.
     public TableDescriptor withWritesBlocked(boolean blocked) {
-        return change().writesBlocked(blocked).build();
+        return change().version(version).writesBlocked(blocked).build();
     }
 
     /// The same version of the table: nobody who writes to it need care.

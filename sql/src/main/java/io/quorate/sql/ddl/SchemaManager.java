@@ -105,13 +105,17 @@ public final class SchemaManager {
     /// Begins to rely on the schema for a transaction that writes.
     public SchemaPin pin(Schema schema) {
         SchemaPin pin = new SchemaPin(schema);
+        register(pin);
+        return pin;
+    }
+
+    private void register(SchemaPin pin) {
         lock.lock();
         try {
             pins.add(pin);
         } finally {
             lock.unlock();
         }
-        return pin;
     }
 
     public void unpin(SchemaPin pin) {
@@ -133,8 +137,13 @@ public final class SchemaManager {
     /// out.
     public Timestamp maxCommit(SchemaPin pin) {
         while (true) {
+            // A pin that was released for a wait must hold the lease again while the commit runs.
+            register(pin);
             Schema now = schema();
             boolean unchanged = pin.isGoodFor(now);
+            if (!unchanged && !pin.isGoodFor(pin.schema())) {
+                throw SchemaPin.schemaChanged();
+            }
             long version = unchanged ? now.version() : pin.schema().version();
             Timestamp until = leaseOf(version);
             if (unchanged && until.millis() < oracle.lastSeen().millis() + 1000) {
@@ -145,10 +154,7 @@ public final class SchemaManager {
                 return until;
             }
             if (now == current) {
-                throw new QuorateException(
-                                ErrorCode.SERIALIZATION_FAILURE,
-                                "could not commit because the schema changed during the transaction")
-                        .withHint("Run the transaction again.");
+                throw SchemaPin.schemaChanged();
             }
         }
     }
@@ -199,7 +205,7 @@ public final class SchemaManager {
                         transaction,
                         Isolation.READ_COMMITTED,
                         new TemporaryObjects(store, this::newId, 0),
-                        () -> {},
+                        () -> null,
                         hasTurn);
         try {
             body.accept(change);

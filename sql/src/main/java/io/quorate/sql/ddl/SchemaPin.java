@@ -1,15 +1,17 @@
 package io.quorate.sql.ddl;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a transaction relies on: a schema, and the versions of the tables it wrote to. Moves on to a
-/// newer schema by itself where none of these tables changed.
+/// The versions of the tables that a transaction writes, and the newest schema that allows those
+/// writes. While the pin is registered with its [SchemaManager], the node keeps its lease on that
+/// schema, so changes to these tables wait for the transaction.
 public final class SchemaPin {
-    private final Map<Long, Integer> tableVersions =
-            new TreeMap<>(); // guarded by this pin's manager
+    private final Map<Long, Integer> tableVersions = new TreeMap<>(); // guarded by this
     private volatile Schema schema;
 
     SchemaPin(Schema schema) {
@@ -25,17 +27,37 @@ public final class SchemaPin {
         tableVersions.merge(table.oid(), table.version(), Math::min);
     }
 
-    synchronized boolean isGoodFor(Schema newer) {
-        return tableVersions.entrySet().stream()
-                .allMatch(wrote -> {
-                    TableDescriptor now = newer.table(wrote.getKey());
-                    return now != null && now.version() == wrote.getValue();
-                });
+    /// Throws SERIALIZATION_FAILURE if a written table has another version in `other`, or is gone.
+    public synchronized void requireUnchangedIn(Schema other) {
+        tableVersions.forEach((oid, version) -> {
+            TableDescriptor now = other.table(oid);
+            if (now == null || now.version() != version) {
+                throw schemaChanged();
+            }
+        });
     }
 
-    void moveTo(Schema newer) {
+    synchronized boolean isGoodFor(Schema other) {
+        return tableVersions.entrySet().stream()
+                .allMatch(wrote -> allowsWrites(other, wrote.getKey(), wrote.getValue()));
+    }
+
+    synchronized void moveTo(Schema newer) {
         if (isGoodFor(newer)) {
             schema = newer;
         }
+    }
+
+    private static boolean allowsWrites(Schema schema, long oid, int version) {
+        TableDescriptor table = schema.table(oid);
+        return table != null && table.version() == version && !table.writesBlocked();
+    }
+
+    /// The error of a transaction that a concurrent schema change overtook.
+    public static QuorateException schemaChanged() {
+        return new QuorateException(
+                        ErrorCode.SERIALIZATION_FAILURE,
+                        "could not commit because the schema changed during the transaction")
+                .withHint("Run the transaction again.");
     }
 }

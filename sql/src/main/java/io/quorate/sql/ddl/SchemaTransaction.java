@@ -22,11 +22,13 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,21 +57,25 @@ public final class SchemaTransaction {
     private final Set<Long> emptied = new TreeSet<>();
 
     private final TemporaryObjects temporary;
-    private final Runnable beforeTurn;
+    private final Supplier<@Nullable SchemaPin> earlierWrites;
+
+    /// The committed schema when the turn was taken; nobody else changes it afterwards.
+    private @Nullable Schema atTurn;
+
     private @Nullable Schema working;
     private long baseVersion;
     private boolean hasTurn;
     private boolean changed;
     private boolean isLocal;
 
-    /// @param beforeTurn called before this transaction waits for others
+    /// @param earlierWrites gives the pin of the rows written before the first change, if any
     public SchemaTransaction(
             SchemaManager manager,
             Transaction transaction,
             Isolation isolation,
             TemporaryObjects temporary,
-            Runnable beforeTurn) {
-        this(manager, transaction, isolation, temporary, beforeTurn, false);
+            Supplier<@Nullable SchemaPin> earlierWrites) {
+        this(manager, transaction, isolation, temporary, earlierWrites, false);
     }
 
     /// @param hasTurn whether another transaction holds the turn on behalf of this one
@@ -78,7 +84,7 @@ public final class SchemaTransaction {
             Transaction transaction,
             Isolation isolation,
             TemporaryObjects temporary,
-            Runnable beforeTurn,
+            Supplier<@Nullable SchemaPin> earlierWrites,
             boolean hasTurn) {
         this.keepsSnapshot = isolation != Isolation.READ_COMMITTED;
         this.manager = manager;
@@ -86,7 +92,7 @@ public final class SchemaTransaction {
         this.transaction = transaction;
         this.writer = store.writer(transaction);
         this.temporary = temporary;
-        this.beforeTurn = beforeTurn;
+        this.earlierWrites = earlierWrites;
         this.hasTurn = hasTurn;
     }
 
@@ -130,30 +136,51 @@ public final class SchemaTransaction {
     private Schema openShared() {
         Schema schema = working;
         if (schema == null) {
-            beforeTurn.run();
+
             if (!hasTurn) {
                 takeTurn();
             }
             load();
+            requireWritesValid();
             schema = Check.present(working, "what was loaded is there");
         }
         return schema;
     }
 
-    /// Whoever had the turn before has left a newer version of its key: the next look is at a snapshot
-    /// that shows it.
+    /// Rows are only validated or copied under the turn, so the turn protects earlier writes as their
+    /// pin did. The pin is kept until then if the turn is free. Otherwise it is released first, since
+    /// the holder may be waiting for it, and [#requireWritesValid] finds out what happened meanwhile.
     private void takeTurn() {
-        while (true) {
+        SchemaPin pin = earlierWrites.get();
+        if (pin != null) {
+            lockTurn(WaitPolicy.NOWAIT);
+            manager.unpin(pin);
+        }
+        lockTurn(WaitPolicy.WAIT);
+    }
+
+    private void lockTurn(WaitPolicy wait) {
+        while (!hasTurn) {
             try {
-                store.takeTurn(transaction);
+                store.takeTurn(transaction, wait);
                 hasTurn = true;
-                return;
             } catch (QuorateException error) {
+                if (wait == WaitPolicy.NOWAIT && error.code() == ErrorCode.LOCK_NOT_AVAILABLE) {
+                    return;
+                }
                 if (error.code() != ErrorCode.NEWER_ROW) {
                     throw error;
                 }
+                // The previous holder wrote the key after our snapshot.
                 transaction.beginStatement();
             }
+        }
+    }
+
+    private void requireWritesValid() {
+        SchemaPin pin = earlierWrites.get();
+        if (pin != null && atTurn != null) {
+            pin.requireUnchangedIn(atTurn);
         }
     }
 
@@ -164,6 +191,9 @@ public final class SchemaTransaction {
     private Schema load() {
         transaction.beginStatement();
         Schema stored = stored();
+        if (atTurn == null) {
+            atTurn = stored;
+        }
         baseVersion = stored.version();
         SchemaObjects objects = stored.objects();
         for (long oid : blocked) {
@@ -203,7 +233,10 @@ public final class SchemaTransaction {
         if (others.isEmpty()) {
             return;
         }
-        beforeTurn.run();
+        if (earlierWrites.get() != null) {
+            // The block waits for every pin, ours included, so the turn must replace that first.
+            openShared();
+        }
         blocked.addAll(others);
         manager.blockWrites(others, hasTurn);
         if (!hasTurn) {
@@ -375,10 +408,13 @@ public final class SchemaTransaction {
         if (schema == null) {
             return;
         }
+        requireWritesValid();
         for (long oid : blocked) {
             TableDescriptor table = schema.table(oid);
             if (table != null) {
-                put(table);
+                // A new version even if the descriptor is the same: its rows were validated or
+                // moved.
+                put(table.change().build());
             }
         }
         if (changed) {

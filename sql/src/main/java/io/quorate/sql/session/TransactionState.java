@@ -192,7 +192,7 @@ final class TransactionState {
         if (own == null) {
             own =
                     new SchemaTransaction(
-                            schemas, forStatement(schema()), isolation(), temporary, this::unpin);
+                            schemas, forStatement(schema()), isolation(), temporary, () -> pin);
             changes = own;
         }
         return own;

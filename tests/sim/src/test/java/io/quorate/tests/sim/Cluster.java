@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 
 /// Three nodes of a simulated world, each of the shipped classes from the log up to transactions. The
 /// engine is in memory and falls back to its last flush in a crash, as the real one does.
-final class Cluster {
-    static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+public final class Cluster {
+    public static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 
     private static final RowPrograms PROGRAMS = QuorateSql.programs();
     private static final long CLUSTER_ID = 7;
@@ -76,11 +76,16 @@ final class Cluster {
     }
 
     /// One life of a node, as its clients use it.
-    record Node(
+    public record Node(
             Env env, RaftStore raft, TsoNode tso, RegionRouter router, Transactions transactions) {
         NodeId id() {
             return env.node();
         }
+    }
+
+    /// Starts nodes without planted faults.
+    public Cluster(SimWorld world, Consumer<Node> clients) {
+        this(world, Switches.NONE, clients);
     }
 
     /// Starts the nodes. `clients` is called in each life of each, once the node is open, and starts
@@ -155,12 +160,12 @@ final class Cluster {
     }
 
     /// Every node has opened since it was started last.
-    boolean isOpen() {
+    public boolean isOpen() {
         return nodes.size() == NODES.size();
     }
 
     /// The present life of a node that has opened.
-    Node node(NodeId id) {
+    public Node node(NodeId id) {
         return Check.present(nodes.get(id), "a node that is used has opened");
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The SQL engines of a cluster, one in each life of each node.
-final class Engines {
+public final class Engines {
     private static final GarbageConfig COLLECTED_SOON = new GarbageConfig(1_000, 1_000_000_000L);
 
     private static final long PAUSE_NANOS = 100_000_000L;
@@ -19,7 +19,7 @@ final class Engines {
 
     private final Map<NodeId, QuorateSql> engines = new TreeMap<>();
 
-    void start(Cluster.Node node) {
+    public void start(Cluster.Node node) {
         QuorateSql engine =
                 new QuorateSql(
                         node.env(),
@@ -35,7 +35,7 @@ final class Engines {
     }
 
     /// A new session on a node that has opened. Where the node cannot have one yet, it is asked again.
-    SqlConversation converse(Cluster.Node node) {
+    public SqlConversation converse(Cluster.Node node) {
         QuorateSql engine =
                 Check.present(engines.get(node.id()), "a node that is used has an engine");
         while (true) {

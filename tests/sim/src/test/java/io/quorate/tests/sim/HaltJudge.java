@@ -7,10 +7,10 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// A node may stop itself because its disk failed, and for no other reason.
-final class HaltJudge {
+public final class HaltJudge {
     private HaltJudge() {}
 
-    static void judge(SimWorld world, FaultPlan plan) {
+    public static void judge(SimWorld world, FaultPlan plan) {
         for (SimWorld.Halt halt : world.halts()) {
             if (!plan.kinds().contains(FaultKind.SYNC_ERRORS) || !isDiskError(halt.cause())) {
                 throw new AssertionError(halt.node() + " stopped: " + halt.reason(), halt.cause());

@@ -10,19 +10,19 @@ import io.quorate.sim.SimRandom;
 import java.util.List;
 
 /// Asks leaders of regions to hand over to another node, as an administrator or a balancer would.
-final class LeaderMover {
+public final class LeaderMover {
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
     private final Cluster.Node node;
     private final SimRandom random;
 
-    LeaderMover(Cluster.Node node, SimRandom random) {
+    public LeaderMover(Cluster.Node node, SimRandom random) {
         this.node = node;
         this.random = random;
     }
 
     /// Asks once; true if the leader was reached.
-    boolean move() {
+    public boolean move() {
         try {
             List<RegionDescriptor> regions = node.router().regionsOf(KeyRange.ALL);
             RegionDescriptor region = regions.get(random.nextInt(regions.size()));

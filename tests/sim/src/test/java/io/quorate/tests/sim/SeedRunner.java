@@ -29,7 +29,7 @@ public final class SeedRunner {
 
     /// For worlds that plan joins: Apache Calcite keeps types behind locks that all worlds of a process
     /// share.
-    SeedRunner oneAtATime() {
+    public SeedRunner oneAtATime() {
         return new SeedRunner(test, seedsByDefault, 1);
     }
 

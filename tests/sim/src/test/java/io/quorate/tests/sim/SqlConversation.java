@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Statements in a session of their own, as the wire protocol would carry them out.
-final class SqlConversation implements AutoCloseable {
+public final class SqlConversation implements AutoCloseable {
     private final Session session;
 
     SqlConversation(Session session) {
@@ -17,7 +17,7 @@ final class SqlConversation implements AutoCloseable {
 
     /// Carries out one statement and returns its rows; after an error the session is at its sync
     /// point, perhaps in a failed transaction.
-    List<@Nullable Object[]> execute(String sql) {
+    public List<@Nullable Object[]> execute(String sql) {
         return session.attend(() -> carryOut(sql));
     }
 
@@ -42,7 +42,7 @@ final class SqlConversation implements AutoCloseable {
     }
 
     /// Leaves the transaction, if there is one.
-    void rollback() {
+    public void rollback() {
         if (session.transactionStatus() != Session.TransactionStatus.IDLE) {
             execute("ROLLBACK");
         }

@@ -1,0 +1,118 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.SqlConversation;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A simulated cluster whose connections a test drives one statement at a time.
+final class Scenario implements AutoCloseable {
+    final SimWorld world = new SimWorld(1);
+    private final Engines engines = new Engines();
+    private final Cluster cluster = new Cluster(world, engines::start);
+
+    Connection connect(int gateway) {
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+        Cluster.Node node = cluster.node(new NodeId(gateway));
+        return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
+    }
+
+    SimMachine machine(int node) {
+        return world.machine(new NodeId(node));
+    }
+
+    /// Moves the leader of the first region, which holds everything until it is split.
+    void moveLeaderTo(int target) {
+        Cluster.Node node = cluster.node(new NodeId(target));
+        world.run(
+                node.env(),
+                () ->
+                        node.router()
+                                .send(
+                                        ByteSlice.EMPTY,
+                                        Duration.ofSeconds(5).toNanos(),
+                                        header ->
+                                                new RegionRequest.TransferLeader(
+                                                        header, new NodeId(target))));
+        world.runFor(Duration.ofSeconds(1));
+    }
+
+    /// The result of statements that must not have to wait for a schema lease to expire.
+    String promptly(Promise<String> result) {
+        assertThat(world.runUntil(result::isDone, Duration.ofSeconds(5)))
+                .as("finishes promptly")
+                .isTrue();
+        return result.peek();
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+
+    /// Columns joined by `|`, rows by a space.
+    static String text(List<Object[]> rows) {
+        return rows.stream()
+                .map(row ->
+                        Arrays.stream(row).map(String::valueOf).collect(Collectors.joining("|")))
+                .collect(Collectors.joining(" "));
+    }
+
+    final class Connection {
+        private final Env env;
+        private final SqlConversation sql;
+
+        private Connection(Env env, SqlConversation sql) {
+            this.env = env;
+            this.sql = sql;
+        }
+
+        /// The rows of the last statement, or the SQLSTATE of the first that fails.
+        String query(String script) {
+            return world.call(env, () -> execute(script));
+        }
+
+        void run(String script) {
+            assertThat(query(script)).as(script).doesNotStartWith("ERROR");
+        }
+
+        Promise<String> start(String script) {
+            Promise<String> result = new Promise<>();
+            env.tasks().start("script", () -> result.complete(execute(script)));
+            return result;
+        }
+
+        /// Starts statements that have to wait for another transaction.
+        Promise<String> startBlocked(String script) {
+            Promise<String> result = start(script);
+            world.runFor(Duration.ofMillis(500));
+            assertThat(result.peek()).as("%s waits", script).isNull();
+            return result;
+        }
+
+        private String execute(String script) {
+            try {
+                String rows = "";
+                for (String statement : script.split("; ", -1)) {
+                    rows = text(sql.execute(statement));
+                }
+                return rows;
+            } catch (QuorateException error) {
+                return "ERROR " + error.code().sqlState();
+            }
+        }
+    }
+}
