@@ -1,11 +1,23 @@
-# One Quorate node. Build the distribution first: mvn -DskipTests -pl server -am package
+# One Quorate node. The image holds the tarball and starts its launcher, which sets the JVM flags.
+FROM maven:3.9-eclipse-temurin-25 AS build
+WORKDIR /src
+COPY . .
+RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -Dquick -pl server -am package
+RUN mkdir /opt/quorate && tar -xzf server/target/quorate-*.tar.gz -C /opt/quorate --strip-components=1
+
 FROM eclipse-temurin:25-jre
-COPY server/target/quorate/lib /opt/quorate/lib
+# The PostgreSQL client provides the health check and psql. /quorate-data is the default directory of `start`.
+RUN apt-get update \
+  && apt-get install -y --no-install-recommends postgresql-client \
+  && rm -rf /var/lib/apt/lists/* \
+  && groupadd --gid 10001 quorate \
+  && useradd --uid 10001 --gid 10001 --create-home quorate \
+  && install -d -o 10001 -g 10001 /var/lib/quorate /quorate-data
+COPY --from=build /opt/quorate /opt/quorate
+# The other half of the container's memory is for RocksDB, network buffers and the JVM itself.
+ENV QUORATE_HEAP=50% PGHOST=127.0.0.1 PGPORT=5433 PGUSER=quorate
+USER 10001:10001
 VOLUME /var/lib/quorate
 EXPOSE 5433 7433
-ENTRYPOINT ["java", "-XX:+UseShenandoahGC", "-XX:ShenandoahGCMode=generational", "-XX:+UnlockExperimentalVMOptions", \
-  "-XX:ShenandoahMinFreeThreshold=45", "-XX:ShenandoahControlIntervalMin=10", "-XX:ShenandoahControlIntervalMax=20", \
-  "-XX:InlineSmallCode=1000", "-XX:FreqInlineSize=150", "-XX:+UseTransparentHugePages", "-Xlog:pagesize=off", \
-  "-Xss8m", "-Xmx1g", "-XX:+ExitOnOutOfMemoryError", \
-  "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
-  "-cp", "/opt/quorate/lib/*", "io.quorate.server.cli.QuorateCommand"]
+HEALTHCHECK --interval=10s --timeout=8s --start-period=60s CMD ["pg_isready", "--timeout=5"]
+ENTRYPOINT ["/opt/quorate/bin/quorate"]

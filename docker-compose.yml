@@ -1,24 +1,47 @@
-# Three nodes as three containers. mvn -DskipTests -pl server -am package && docker compose up --build
-# then: psql -h 127.0.0.1 -p 5433 -U quorate
+# Three nodes as three containers: docker compose up
+# Then: psql -h 127.0.0.1 -p 5433 -U quorate
+x-node: &node
+  build: .
+  pull_policy: build # never start an image of older sources
+  restart: unless-stopped
+  stop_grace_period: 30s
+  mem_limit: ${QUORATE_MEMORY:-3g}
+  environment:
+    QUORATE_GC: ${QUORATE_GC:-shenandoah}
+    QUORATE_LOG: ${QUORATE_LOG:-warn}
+  depends_on:
+    volume-owner:
+      condition: service_completed_successfully
+
 services:
   n1:
-    build: .
+    <<: *node
     command: ["node", "--id", "1", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
       "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433"]
     ports: ["127.0.0.1:5433:5433"]
     volumes: ["n1:/var/lib/quorate"]
   n2:
-    build: .
+    <<: *node
     command: ["node", "--id", "2", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
       "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433"]
     ports: ["127.0.0.1:5434:5433"]
     volumes: ["n2:/var/lib/quorate"]
   n3:
-    build: .
+    <<: *node
     command: ["node", "--id", "3", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
       "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433"]
     ports: ["127.0.0.1:5435:5433"]
     volumes: ["n3:/var/lib/quorate"]
+  # Hands files that belong to another user, such as root, to the image's user. Exits before the nodes start.
+  volume-owner:
+    build: .
+    user: "0:0"
+    network_mode: none
+    entrypoint: ["chown", "-R", "10001:10001", "/volumes"]
+    healthcheck:
+      disable: true
+    volumes: ["n1:/volumes/n1", "n2:/volumes/n2", "n3:/volumes/n3"]
+
 volumes:
   n1:
   n2:

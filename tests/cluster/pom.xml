@@ -15,6 +15,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.3</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -25,6 +26,17 @@
           <!-- Node processes of tests live for seconds: the second compiler would never earn its time. -->
           <environmentVariables><QUORATE_JAVA_OPTS>-XX:TieredStopAtLevel=1</QUORATE_JAVA_OPTS></environmentVariables>
         </configuration>
+      </plugin>
+      <!-- Tests named *IT run the tarball, so they come after the package phase. -->
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <skipITs>${skipTests}</skipITs>
+          <systemPropertyVariables><quorate.version>${project.version}</quorate.version></systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

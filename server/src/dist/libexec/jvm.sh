@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# Selects the JVM and its flags. The tarball, the image and the checkout launcher all source this file.
+
+# is_java_25 DIR TOOL: whether DIR is a Java home of version 25 or later that has bin/TOOL.
+is_java_25() {
+  [ -n "$1" ] && [ -x "$1/bin/$2" ] && [ -r "$1/release" ] &&
+    [ "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release")" -ge 25 ] 2>/dev/null
+}
+
+# find_java TOOL: prints the first such Java home. TOOL is java for a runtime, javac for a JDK.
+find_java() {
+  local candidate on_path
+  on_path="$(readlink -f "$(command -v java)" 2>/dev/null || true)"
+  for candidate in "${JAVA_HOME:-}" "${on_path%/bin/java}" \
+    /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/* \
+    "${HOME:-}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    if is_java_25 "$candidate" "$1"; then
+      echo "$candidate"
+      return
+    fi
+  done
+  # A version manager puts a shim on the PATH. Resolving it costs a JVM start, so it comes last.
+  candidate="$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p' || true)"
+  is_java_25 "$candidate" "$1" && echo "$candidate"
+}
+
+fail() {
+  echo "quorate: $*" >&2
+  exit 1
+}
+
+# Sets the array `jvm` to the java executable and its flags.
+configure_jvm() {
+  local runtime extra
+  runtime="$(find_java java)" || fail "no Java 25 or later found in JAVA_HOME, on the PATH or in the usual" \
+    "directories. Install one (Temurin 25, for example) and set JAVA_HOME."
+  jvm=("$runtime/bin/java" -Xss8m -XX:+ExitOnOutOfMemoryError
+    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+
+  # Page faults lengthen GC pauses: use huge pages where Linux has them, and pre-touch a heap of fixed size.
+  if [ -e /sys/kernel/mm/transparent_hugepage/enabled ]; then
+    jvm+=(-XX:+UseTransparentHugePages -Xlog:pagesize=off)
+  fi
+  if [ -z "${QUORATE_HEAP:-}" ]; then
+    jvm+=(-Xms256m -Xmx2g)
+  elif [[ $QUORATE_HEAP =~ ^[0-9]+[kKmMgGtT]?$ ]]; then
+    jvm+=(-Xms"$QUORATE_HEAP" -Xmx"$QUORATE_HEAP" -XX:+AlwaysPreTouch)
+  elif [[ $QUORATE_HEAP =~ ^[1-9][0-9]?%$ ]]; then
+    jvm+=(-XX:MaxRAMPercentage="${QUORATE_HEAP%\%}")
+  else
+    fail "QUORATE_HEAP is '$QUORATE_HEAP'; set it to a size (4g) or a percentage of memory (1% to 99%)."
+  fi
+
+  # Shenandoah collects concurrently, where the parallel collector pauses for up to 200 ms. It starts cycles early, so
+  # that a large statement does not outrun it, and polls less often than by default. Its barriers enlarge compiled code;
+  # the inlining limits cut compilation by a third. Oracle's JDK does not include it.
+  case ${QUORATE_GC:-$(grep -q '^IMPLEMENTOR="Oracle' "$runtime/release" && echo parallel || echo shenandoah)} in
+    shenandoah)
+      jvm+=(-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational -XX:+UnlockExperimentalVMOptions
+        -XX:ShenandoahMinFreeThreshold=45 -XX:ShenandoahControlIntervalMin=10 -XX:ShenandoahControlIntervalMax=20
+        -XX:InlineSmallCode=1000 -XX:FreqInlineSize=150)
+      ;;
+    parallel) jvm+=(-XX:+UseParallelGC) ;;
+    *) fail "QUORATE_GC is '$QUORATE_GC'; set it to shenandoah (short pauses) or parallel (more throughput)." ;;
+  esac
+
+  # Last, so that they override the defaults. Split at white space, without expanding the * of -Xlog:gc*.
+  read -r -d '' -a extra <<<"${QUORATE_JAVA_OPTS:-}" || true
+  jvm+=(${extra[@]+"${extra[@]}"})
+}
