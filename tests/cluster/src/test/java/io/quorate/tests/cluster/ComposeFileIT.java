@@ -1,0 +1,108 @@
+package io.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.demo.FreePorts;
+import io.quorate.server.demo.JdbcUrls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
+
+/// Runs the services of `docker-compose.yml` without Docker: their commands go to the image's entry point, the launcher
+/// of the tarball, with loopback ports for hosts and directories for volumes.
+final class ComposeFileIT {
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final String VOLUME = "/var/lib/quorate";
+
+    @Test
+    void servicesFormACluster(@TempDir Path directory) throws IOException, SQLException {
+        assertThat(dockerfile("ENTRYPOINT (.*)")).isEqualTo("[\"/opt/quorate/bin/quorate\"]");
+        Map<String, String> environment =
+                Map.of("QUORATE_HEAP", dockerfile("ENV QUORATE_HEAP=(\\S+)"));
+        Installation installation = new Installation(directory);
+        List<Integer> ports = FreePorts.take(2 * NODES.size());
+        List<String> urls = new ArrayList<>();
+        List<Subprocess> processes = new ArrayList<>();
+        try {
+            for (String node : NODES) {
+                int pgPort = ports.get(NODES.size() + urls.size());
+                urls.add(JdbcUrls.ofLoopbackPort(pgPort));
+                String[] command =
+                        list(node, "command").stream()
+                                .map(word -> localize(word, node, ports, pgPort))
+                                .toArray(String[]::new);
+                ProcessBuilder builder = installation.quorate(environment, command);
+                builder.environment().merge("QUORATE_JAVA_OPTS", " -XX:MaxRAM=2g", String::concat);
+                processes.add(new Subprocess(builder));
+            }
+            processes.forEach(process -> process.awaitOutput("serves PostgreSQL clients"));
+            Sql.execute(urls.getFirst(), "CREATE TABLE t (id BIGINT PRIMARY KEY)");
+            Sql.execute(urls.getFirst(), "INSERT INTO t VALUES (42)");
+            for (String url : urls) {
+                assertThat(Sql.longs(url, "SELECT id FROM t")).containsExactly(42L);
+            }
+        } finally {
+            for (Subprocess process : processes) {
+                process.close();
+            }
+        }
+    }
+
+    @Test
+    void servicesAgreeWithTheImageOnUserVolumeAndHealthPort() throws IOException {
+        assertThat(list("volume-owner", "entrypoint"))
+                .endsWith(dockerfile("USER (.*)"), "/volumes");
+        for (String node : NODES) {
+            assertThat(list(node, "volumes")).containsExactly(node + ":" + VOLUME);
+            assertThat(list("volume-owner", "volumes")).contains(node + ":/volumes/" + node);
+            assertThat(service(node).get("depends_on"))
+                    .isEqualTo(
+                            Map.of(
+                                    "volume-owner",
+                                    Map.of("condition", "service_completed_successfully")));
+            assertThat(list(node, "command"))
+                    .containsSequence("--pg-port", dockerfile("ENV .*PGPORT=(\\d+)"));
+        }
+    }
+
+    private static String localize(String word, String node, List<Integer> peerPorts, int pgPort) {
+        if (word.equals("5433")) {
+            return String.valueOf(pgPort);
+        }
+        String local = word.replace("0.0.0.0:7433", node + ":7433");
+        for (int i = 0; i < NODES.size(); i++) {
+            local = local.replace(NODES.get(i) + ":7433", "127.0.0.1:" + peerPorts.get(i));
+        }
+        return local.replace("0.0.0.0", "127.0.0.1").replace(VOLUME, node);
+    }
+
+    private static String dockerfile(String line) throws IOException {
+        Matcher matcher =
+                Pattern.compile("(?m)^" + line)
+                        .matcher(Files.readString(Installation.CHECKOUT.resolve("Dockerfile")));
+        assertThat(matcher.find()).as(line).isTrue();
+        return matcher.group(1);
+    }
+
+    private static List<String> list(String service, String key) throws IOException {
+        return ((List<?>) service(service).get(key)).stream().map(String::valueOf).toList();
+    }
+
+    private static Map<?, ?> service(String name) throws IOException {
+        Map<String, Map<String, Map<?, ?>>> file =
+                new Yaml()
+                        .load(
+                                Files.readString(
+                                        Installation.CHECKOUT.resolve("docker-compose.yml")));
+        return file.get("services").get(name);
+    }
+}

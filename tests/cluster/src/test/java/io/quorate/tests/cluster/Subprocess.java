@@ -1,0 +1,62 @@
+package io.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// A child process whose output and errors go to one file. Closing kills it and its descendants.
+final class Subprocess implements AutoCloseable {
+    private final Path log = Files.createTempFile("quorate-subprocess", ".log");
+    private final Process process;
+
+    Subprocess(ProcessBuilder builder) throws IOException {
+        process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
+    /// Runs a command that must exit with `status`, and returns its output.
+    static String run(int status, ProcessBuilder builder) throws IOException {
+        try (Subprocess child = new Subprocess(builder)) {
+            return child.awaitExit(status);
+        }
+    }
+
+    static String run(String... command) throws IOException {
+        return run(0, new ProcessBuilder(command));
+    }
+
+    String awaitExit(int status) {
+        Await.until("the process exits", () -> !process.isAlive());
+        assertThat(process.exitValue()).as(this::output).isEqualTo(status);
+        return output();
+    }
+
+    String awaitOutput(String text) {
+        Await.until(text, () -> output().contains(text) || !process.isAlive());
+        assertThat(output()).contains(text);
+        return output();
+    }
+
+    /// Sends SIGTERM to the process itself, as a service manager does, and waits for its exit.
+    void terminate() {
+        process.destroy();
+        Await.until("the process exits", () -> !process.isAlive());
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+        Files.delete(log);
+    }
+
+    private String output() {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

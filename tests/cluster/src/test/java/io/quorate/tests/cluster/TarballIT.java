@@ -1,0 +1,84 @@
+package io.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.server.demo.FreePorts;
+import io.quorate.server.demo.JdbcUrls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The tarball works under the conditions of an [Installation].
+final class TarballIT {
+    private static Installation installation;
+
+    @BeforeAll
+    static void unpack(@TempDir Path directory) throws IOException {
+        installation = new Installation(directory);
+    }
+
+    @Test
+    void shipsItsLicenceAndManual() {
+        for (String file : List.of("LICENSE", "NOTICE", "README.md", "docs/install.md")) {
+            assertThat(installation.home.resolve(file)).isNotEmptyFile();
+        }
+    }
+
+    @Test
+    void startServesSqlUntilSigterm() throws IOException, SQLException {
+        int port = FreePorts.take(1).getFirst();
+        String url = JdbcUrls.ofLoopbackPort(port);
+        try (Subprocess server =
+                new Subprocess(
+                        installation.quorate(
+                                Map.of(), "start", "--nodes=1", "--pg-port=" + port))) {
+            assertThat(server.awaitOutput("psql -h")).doesNotContainIgnoringCase("warning");
+            Sql.execute(url, "CREATE TABLE t (id BIGINT PRIMARY KEY)");
+            Sql.execute(url, "INSERT INTO t VALUES (42)");
+            assertThat(Sql.longs(url, "SELECT id FROM t")).containsExactly(42L);
+            server.terminate();
+            assertThatThrownBy(() -> Sql.longs(url, "SELECT 1")).isInstanceOf(SQLException.class);
+        }
+        Path data = installation.workingDirectory.resolve("quorate-data");
+        assertThat(Files.getAttribute(data, "unix:uid")).isNotEqualTo(0);
+    }
+
+    @Test
+    void bankDemoBalances() throws IOException {
+        assertThat(Subprocess.run(0, installation.quorate(Map.of(), "demo", "bank", "--seconds=4")))
+                .contains("The books balance.")
+                .doesNotContainIgnoringCase("warning");
+    }
+
+    @Test
+    void heapIsASizeOrAShareOfMemoryAndJavaOptionsOverrideIt() throws IOException {
+        assertThat(flags("64m", "")).contains("-XX:MaxHeapSize=" + (64 << 20));
+        assertThat(flags("50%", "-XX:MaxRAM=1g")).contains("-XX:MaxHeapSize=" + (512 << 20));
+        assertThat(flags("", "-Xmx384m")).contains("-XX:MaxHeapSize=" + (384 << 20));
+    }
+
+    @Test
+    void invalidSettingsAreNamed() throws IOException {
+        for (String name : List.of("QUORATE_HEAP", "QUORATE_GC")) {
+            assertThat(Subprocess.run(1, installation.quorate(Map.of(name, "150%"), "--version")))
+                    .startsWith("quorate: " + name + " is '150%'");
+        }
+    }
+
+    private static String flags(String heap, String options) throws IOException {
+        Map<String, String> environment =
+                Map.of(
+                        "QUORATE_HEAP",
+                        heap,
+                        "QUORATE_JAVA_OPTS",
+                        options + " -XX:+PrintCommandLineFlags --version");
+        return Subprocess.run(0, installation.quorate(environment));
+    }
+}
