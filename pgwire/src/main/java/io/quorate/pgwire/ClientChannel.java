@@ -5,22 +5,38 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.SocketUtils;
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A client's socket that the thread of its session may write to, without waking the event loop for it.
 final class ClientChannel extends NioSocketChannel {
+    // A client that vanished loses its session and its locks after two minutes.
+    private static final int KEEP_ALIVE_IDLE_SECONDS = 60;
+    private static final int KEEP_ALIVE_INTERVAL_SECONDS = 10;
+    private static final int KEEP_ALIVE_PROBES = 6;
+
     private ClientChannel(Channel listener, SocketChannel socket) {
         super(listener, socket);
     }
 
-    /// Writes what the socket takes at once; returns how many bytes that were. Only while nothing waits
+    /// Writes what the socket takes at once. Only while nothing waits
     /// in Netty to be written, and from one thread: what is left goes through Netty.
-    int writeNow(ByteBuffer bytes) throws IOException {
-        return javaChannel().write(bytes);
+    void writeNow(ByteBuffer bytes) throws IOException {
+        javaChannel().write(bytes);
+    }
+
+    private static void keepAlive(SocketChannel socket) throws IOException {
+        socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEP_ALIVE_IDLE_SECONDS);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEP_ALIVE_INTERVAL_SECONDS);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEP_ALIVE_PROBES);
+        }
     }
 
     /// Accepts such sockets.
@@ -34,9 +50,10 @@ final class ClientChannel extends NioSocketChannel {
                 return 0;
             }
             try {
+                keepAlive(socket);
                 accepted.add(new ClientChannel(this, socket));
                 return 1;
-            } catch (RuntimeException | Error broken) {
+            } catch (IOException | RuntimeException | Error broken) {
                 log.warn("could not take a connection", broken);
                 socket.close();
                 return 0;

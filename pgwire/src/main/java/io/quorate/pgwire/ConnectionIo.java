@@ -7,6 +7,9 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
 import io.quorate.common.env.Promise;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.MemoryPool;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -15,13 +18,24 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The two ends of a connection as its virtual thread sees them: messages to wait for, a buffer to
-/// send. Reading stops while too many messages wait; sending waits while the client does not read.
+/// send. Reading stops while too many bytes wait; sending waits while the client does not read.
 final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
-    private static final int WAITING_MAX = 256;
+
+    /// Of waiting messages, as [InputMemory] counts them.
+    private static final long WAITING_BYTES_MAX = 768 << 10;
+
+    /// The JDK and Netty copy each write off the heap, so writes are no longer than this.
+    private static final int WRITE_BYTES_MAX = 64 << 10;
+
+    /// An output buffer that has grown beyond this is replaced once it is sent.
+    private static final int KEPT_BYTES_MAX = 128 << 10;
+
+    private static final int FRESH_BUFFER_BYTES = 8 << 10;
     private static final int BATCH = 64;
 
     /// Sleeping takes about as long.
@@ -29,21 +43,35 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     private final Env env;
     private final ClientChannel channel;
+    private final InputMemory input;
+    private final Reservation output;
+
+    private record Batch(List<FrontendMessage> messages, long bytes) {}
 
     /// What was read together is handed over together, up to [#BATCH] messages: the session is woken once, and it
     /// sees the Sync behind an Execute, which lets the statement commit by itself.
-    private final Mailbox<List<FrontendMessage>> mailbox = new Mailbox<>();
+    private final Mailbox<Batch> mailbox = new Mailbox<>();
 
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong waitingBytes = new AtomicLong();
 
     /// Writes that the event loop has not finished yet.
     private final AtomicInteger unsent = new AtomicInteger();
 
     private final ArrayDeque<FrontendMessage> taken = new ArrayDeque<>();
-    private final List<List<FrontendMessage>> scratch = new ArrayList<>();
+    private final List<Batch> scratch = new ArrayList<>();
 
     /// Read and not handed over yet. Owned by the event loop.
     private List<FrontendMessage> arrived = new ArrayList<>();
+
+    private long arrivedBytes;
+
+    /// Of the batch in `taken`, and of the one before it, whose last message may still be running.
+    private long takenBytes;
+
+    private long previousBytes;
+
+    /// The server ends the connection, and does not wait for a client that does not read.
+    private volatile boolean isEnding;
 
     /// How long the client took for its last message.
     private long lastGapNanos;
@@ -58,20 +86,37 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     private volatile Runnable whenLost = () -> {};
 
-    ConnectionIo(Env env, ClientChannel channel) {
+    ConnectionIo(Env env, ClientChannel channel, InputMemory input, MemoryPool memory) {
         super(FrontendMessage.class);
         this.env = env;
         this.channel = channel;
+        this.input = input;
+        this.output = new MemoryAccount(memory).open("the output buffer");
     }
 
     /// The next message; waits for it. [FrontendMessage.Gone] at the end, again and again.
     FrontendMessage next() {
-        FrontendMessage message = taken.poll();
+        FrontendMessage message = null;
         while (message == null) {
-            fetch(FOREVER_NANOS);
-            message = taken.poll();
+            message = next(FOREVER_NANOS);
         }
         return message;
+    }
+
+    /// As [#next()]; null if none comes in time. The message before it is no longer counted.
+    @Nullable FrontendMessage next(long timeoutNanos) {
+        if (taken.isEmpty()) {
+            previousBytes += takenBytes;
+            takenBytes = 0;
+        }
+        if (previousBytes > 0) {
+            input.release(previousBytes);
+            previousBytes = 0;
+        }
+        if (taken.isEmpty()) {
+            fetch(timeoutNanos);
+        }
+        return taken.poll();
     }
 
     /// The next message if it is there already, without taking it.
@@ -86,14 +131,20 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         if (mailbox.drain(env, scratch, 1, 0) == 0 && (waitNanos == 0 || await(waitNanos) == 0)) {
             return;
         }
-        List<FrontendMessage> messages = scratch.removeLast();
-        for (FrontendMessage message : messages) {
+        Batch batch = scratch.removeLast();
+        for (FrontendMessage message : batch.messages()) {
             taken.add(message);
         }
-        int count = messages.size();
-        if (waiting.addAndGet(-count) <= WAITING_MAX / 2 && !channel.config().isAutoRead()) {
+        previousBytes += takenBytes;
+        takenBytes = batch.bytes();
+        if (waitingBytes.addAndGet(-batch.bytes()) <= waitingBytesMax() / 2
+                && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);
         }
+    }
+
+    private long waitingBytesMax() {
+        return input.isOverdrawn() ? 0 : WAITING_BYTES_MAX;
     }
 
     /// A client that asks one thing after the other has the next message here before this thread would have
@@ -111,17 +162,33 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// Sends what the buffer holds and empties it. Waits while the client does not keep up. Sending to
     /// a client that is gone does nothing: its end comes as a message.
     void send(ByteWriter buffer) {
-        if (buffer.length() == 0) {
-            return;
+        for (int from = 0; from < buffer.length() && channel.isActive(); from += WRITE_BYTES_MAX) {
+            ByteBuffer chunk =
+                    ByteBuffer.wrap(
+                            buffer.backingArray(),
+                            from,
+                            Math.min(WRITE_BYTES_MAX, buffer.length() - from));
+            writeNow(chunk);
+            if (chunk.hasRemaining()) {
+                writeLater(chunk);
+                awaitWritable();
+            }
         }
-        int written = writeNow(buffer);
-        if (written < buffer.length()) {
-            writeLater(buffer, written);
+        int capacity = buffer.backingArray().length;
+        if (capacity <= KEPT_BYTES_MAX && output.tryResize(capacity)) {
+            buffer.clear();
+        } else {
+            buffer.reset(FRESH_BUFFER_BYTES);
+            output.release();
         }
-        buffer.clear();
+    }
+
+    private void awaitWritable() {
         while (!channel.isWritable() && channel.isActive()) {
             Promise<Boolean> turn = writable;
-            if (!turn.isDone()) {
+            if (isEnding) {
+                channel.close().awaitUninterruptibly();
+            } else if (!turn.isDone()) {
                 turn.await();
             } else if (!channel.isWritable() && channel.isActive()) {
                 writable = new Promise<>();
@@ -132,22 +199,22 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     }
 
     /// Spares the event loop a waking up, as long as nothing waits there that must go first.
-    private int writeNow(ByteWriter buffer) {
+    private void writeNow(ByteBuffer chunk) {
         if (unsent.get() > 0) {
-            return 0;
+            return;
         }
         try {
-            return channel.writeNow(ByteBuffer.wrap(buffer.backingArray(), 0, buffer.length()));
+            channel.writeNow(chunk);
         } catch (IOException gone) {
-            // The event loop finds out by itself, and tells of the end.
-            return buffer.length();
+            // The event loop would not notice while reading is paused.
+            channel.close();
+            chunk.position(chunk.limit());
         }
     }
 
-    private void writeLater(ByteWriter buffer, int from) {
-        int length = buffer.length() - from;
-        ByteBuf bytes = channel.alloc().buffer(length);
-        bytes.writeBytes(buffer.backingArray(), from, length);
+    private void writeLater(ByteBuffer chunk) {
+        ByteBuf bytes = channel.alloc().buffer(chunk.remaining());
+        bytes.writeBytes(chunk);
         unsent.incrementAndGet();
         channel.writeAndFlush(bytes).addListener(_ -> unsent.decrementAndGet());
     }
@@ -160,24 +227,29 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     }
 
     void post(FrontendMessage message) {
-        post(List.of(message));
-    }
-
-    private void post(List<FrontendMessage> messages) {
-        if (waiting.addAndGet(messages.size()) > WAITING_MAX) {
-            channel.config().setAutoRead(false);
+        mailbox.post(new Batch(List.of(message), 0));
+        if (message instanceof FrontendMessage.Gone) {
+            isEnding = true;
+            writable.complete(true);
         }
-        mailbox.post(messages);
     }
 
     private void handOver() {
-        if (!arrived.isEmpty()) {
-            post(arrived);
-            arrived = new ArrayList<>();
+        if (arrived.isEmpty()) {
+            return;
         }
+        if (waitingBytes.addAndGet(arrivedBytes) > waitingBytesMax()) {
+            channel.config().setAutoRead(false);
+        }
+        mailbox.post(new Batch(arrived, arrivedBytes));
+        arrived = new ArrayList<>();
+        arrivedBytes = 0;
     }
 
+    /// On the session's thread.
     void close() {
+        input.close();
+        output.release();
         channel.close();
     }
 
@@ -198,7 +270,8 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     protected void channelRead0(ChannelHandlerContext context, FrontendMessage message) {
         hasTakenLeave |= message instanceof FrontendMessage.Terminate;
         arrived.add(message);
-        if (arrived.size() == BATCH) {
+        arrivedBytes += input.takeAdmitted();
+        if (arrived.size() == BATCH || arrivedBytes > WAITING_BYTES_MAX) {
             handOver();
         }
     }

@@ -8,7 +8,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.quorate.common.env.Env;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.pgwire.codec.FrontendDecoder;
+import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.SqlEngine;
 import java.net.InetSocketAddress;
 import java.util.Set;
@@ -26,6 +28,8 @@ public final class PgServer implements AutoCloseable {
 
     private final Env env;
     private final SqlEngine engine;
+    private final HeapBudget heap;
+    private final StartupGate gate;
     private final CancelKeys cancelKeys = new CancelKeys();
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
     private final EventLoopGroup loops =
@@ -42,6 +46,9 @@ public final class PgServer implements AutoCloseable {
     private PgServer(Env env, SqlEngine engine, InetSocketAddress address) {
         this.env = env;
         this.engine = engine;
+        ClientLimits limits = engine.limits();
+        heap = limits.heap();
+        gate = new StartupGate(limits.connectionsMax());
         accepted = env.metrics().counter("quorate_pgwire_connections_total");
         env.metrics().gauge("quorate_pgwire_connections_open", connections::size);
         ServerBootstrap bootstrap =
@@ -83,8 +90,9 @@ public final class PgServer implements AutoCloseable {
 
     private void accept(ClientChannel channel) {
         accepted.increment();
-        ConnectionIo io = new ConnectionIo(env, channel);
-        channel.pipeline().addLast(new FrontendDecoder(), io);
+        InputMemory input = new InputMemory(heap);
+        ConnectionIo io = new ConnectionIo(env, channel, input, heap.clients());
+        channel.pipeline().addLast(new FrontendDecoder(input), gate, io);
         PgConnection connection = new PgConnection(env, engine, cancelKeys, io);
         connections.add(connection);
         connection.start(() -> connections.remove(connection));

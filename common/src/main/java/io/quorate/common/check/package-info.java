@@ -1,4 +1,4 @@
-/// Assertions that stay on in production. A broken invariant is never handled: it stops the node.
+/// Assertions that stay on in production. A failed one ends its statement, or stops the node.
 @NullMarked
 package io.quorate.common.check;
 

@@ -155,6 +155,12 @@ public final class ByteWriter {
         length = 0;
     }
 
+    /// Empties it and replaces its array, which may have grown large.
+    public void reset(int capacityBytes) {
+        array = new byte[capacityBytes];
+        length = 0;
+    }
+
     private void reserve(int count) {
         if (array.length - length < count) {
             array = Arrays.copyOf(array, Math.max(array.length * 2, length + count));

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -12,10 +13,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Cuts the byte stream into messages. Limits as PostgreSQL's: 10,000 bytes for a start-up packet and
 /// for messages that have no business being long, 1 GiB for the others.
+///
+/// Only short messages wait in Netty's buffer. A long one is admitted by its header and collected on the heap; if it is
+/// refused, its body is skipped and the connection goes on. Long COPY data is passed on in chunks.
 public final class FrontendDecoder extends ByteToMessageDecoder {
+    /// The longest message that is buffered before it is admitted.
+    public static final int BUFFERED_BYTES_MAX = 32 << 10;
+
     private static final int STARTUP_BYTES_MAX = 10_000;
     private static final int SMALL_BYTES_MAX = 10_000;
     private static final int LARGE_BYTES_MAX = 0x3fff_fffe;
@@ -26,11 +34,34 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
 
     private boolean started;
     private boolean broken;
+    private final Admission admission;
+
+    // The long message that is arriving. It has no body if it is COPY data or was refused.
+    private char longType;
+    private int missingBytes;
+    private byte @Nullable [] longBody;
+
+    /// Accounts for messages.
+    public interface Admission {
+        /// Called before a body is allocated. May refuse one above [#BUFFERED_BYTES_MAX] with a [QuorateException].
+        void admit(int length);
+    }
+
+    /// Admits every message.
+    public FrontendDecoder() {
+        this(_ -> {});
+    }
+
+    public FrontendDecoder(Admission admission) {
+        this.admission = admission;
+    }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         if (broken) {
             in.skipBytes(in.readableBytes());
+        } else if (missingBytes > 0) {
+            continueLong(in, out);
         } else if (started) {
             decodeMessage(in, out);
         } else {
@@ -57,6 +88,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         }
         in.skipBytes(4);
         int code = in.readInt();
+        admission.admit(length - 8);
         ByteSlice body = read(in, length - 8);
         switch (code) {
             case SSL_CODE, GSS_CODE -> {
@@ -123,22 +155,65 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
             breakOff(null, out);
             return;
         }
+        if (length - 4 > BUFFERED_BYTES_MAX) {
+            in.skipBytes(5);
+            beginLong(type, length - 4, out);
+            return;
+        }
         if (in.readableBytes() < length + 1) {
             return;
         }
         in.skipBytes(5);
-        ByteSlice body = read(in, length - 4);
-        try {
-            out.add(FrontendParser.parse(type, body));
-        } catch (MalformedMessage malformed) {
-            boolean complete = type == 'Q' || type == 'F';
-            out.add(
-                    new FrontendMessage.Malformed(
-                            malformed.message(), malformed.sqlState(), complete));
+        admission.admit(length - 4);
+        out.add(parse(type, read(in, length - 4)));
+    }
+
+    private void beginLong(char type, int length, List<Object> out) {
+        longType = type;
+        missingBytes = length;
+        if (type != 'd') {
+            try {
+                admission.admit(length);
+                longBody = new byte[length];
+            } catch (QuorateException refused) {
+                // The error waits in its place, and counts as an empty message.
+                admission.admit(0);
+                out.add(malformed(type, refused.message(), refused.code().sqlState()));
+            }
         }
     }
 
-    private void breakOff(@org.jspecify.annotations.Nullable String error, List<Object> out) {
+    private void continueLong(ByteBuf in, List<Object> out) {
+        int count = Math.min(Math.min(missingBytes, in.readableBytes()), BUFFERED_BYTES_MAX);
+        byte[] body = longBody;
+        if (body != null) {
+            in.readBytes(body, body.length - missingBytes, count);
+        } else if (longType == 'd') {
+            admission.admit(count);
+            out.add(new FrontendMessage.CopyData(read(in, count)));
+        } else {
+            in.skipBytes(count);
+        }
+        missingBytes -= count;
+        if (missingBytes == 0 && body != null) {
+            longBody = null;
+            out.add(parse(longType, ByteSlice.wrap(body)));
+        }
+    }
+
+    private static FrontendMessage parse(char type, ByteSlice body) {
+        try {
+            return FrontendParser.parse(type, body);
+        } catch (MalformedMessage wrong) {
+            return malformed(type, wrong.message(), wrong.sqlState());
+        }
+    }
+
+    private static FrontendMessage malformed(char type, String error, String sqlState) {
+        return new FrontendMessage.Malformed(error, sqlState, type == 'Q' || type == 'F');
+    }
+
+    private void breakOff(@Nullable String error, List<Object> out) {
         broken = true;
         out.add(new FrontendMessage.Broken(error));
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.api;
 
+import io.quorate.common.memory.HeapBudget;
 import java.util.Map;
 
 /// SQL on one node.
@@ -12,5 +13,10 @@ public interface SqlEngine {
     /// A session for this process itself.
     default Session open(String user, String database, Map<String, String> settings) {
         return open(user, database, settings, Client.LOCAL);
+    }
+
+    /// What its clients may hold.
+    default ClientLimits limits() {
+        return ClientLimits.of(HeapBudget.ofThisProcess());
     }
 }

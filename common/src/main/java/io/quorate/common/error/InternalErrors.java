@@ -1,0 +1,39 @@
+package io.quorate.common.error;
+
+import io.quorate.common.check.InvariantBroken;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Confines a bug to the statement that met it.
+public final class InternalErrors {
+    private static final Logger log = LoggerFactory.getLogger(InternalErrors.class);
+
+    private InternalErrors() {}
+
+    /// The error that a statement ends with. Anything unexpected is logged and becomes XX000, so a failure that
+    /// passes several threads is logged once. Rethrows a [fatal][#rethrowIfFatal] failure.
+    public static QuorateException ofStatement(Throwable failure) {
+        rethrowIfFatal(failure);
+        return switch (failure) {
+            case QuorateException expected -> expected;
+            case StackOverflowError _ -> {
+                log.warn("a statement is nested too deeply", failure);
+                yield new QuorateException(
+                                ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+                        .withDetail("The statement nests its expressions or queries too deeply.");
+            }
+            default -> {
+                log.error("statement failed with an internal error", failure);
+                yield new QuorateException(
+                        ErrorCode.INTERNAL_ERROR, "internal error: " + failure, failure);
+            }
+        };
+    }
+
+    /// Lets a broken invariant of replicated or stored state travel on to the end of its thread, which stops the node.
+    public static void rethrowIfFatal(Throwable failure) {
+        if (failure instanceof InvariantBroken broken && broken.isFatal()) {
+            throw broken;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.common.memory;
+
+/// How a heap is divided. All nodes of a process share one.
+public final class HeapBudget {
+    /// The protocol's own limit.
+    private static final long MESSAGE_BYTES_MAX = 0x3fff_fffe;
+
+    private final long heapBytes;
+    private final MemoryPool total;
+    private final MemoryPool clients;
+    private final MemoryPool sessions;
+    private final MemoryPool preparedPlans;
+
+    public HeapBudget(long heapBytes) {
+        this.heapBytes = heapBytes;
+        total = new MemoryPool("total memory", heapBytes / 4 * 3, null);
+        clients = new MemoryPool("client memory", heapBytes / 2, total);
+        sessions = new MemoryPool("total session state", heapBytes / 4, clients);
+        preparedPlans = new MemoryPool("prepared plans", heapBytes / 16, total);
+    }
+
+    public static HeapBudget ofThisProcess() {
+        return new HeapBudget(Runtime.getRuntime().maxMemory());
+    }
+
+    /// Clients, query operators and transactions together.
+    public MemoryPool total() {
+        return total;
+    }
+
+    /// Connections, their messages, running statements and session state.
+    public MemoryPool clients() {
+        return clients;
+    }
+
+    /// A pool for what one session keeps between statements.
+    public MemoryPool newSessionState() {
+        return new MemoryPool("session state", heapBytes / 8, sessions);
+    }
+
+    /// The plans of prepared statements, which can be dropped and made again.
+    public MemoryPool preparedPlans() {
+        return preparedPlans;
+    }
+
+    public long planCacheBytesMax() {
+        return heapBytes / 32;
+    }
+
+    public long messageBytesMax() {
+        return Math.min(heapBytes / 8, MESSAGE_BYTES_MAX);
+    }
+
+    /// The default of `max_connections`: one for each MiB.
+    public int connectionsMax() {
+        return Math.clamp(heapBytes >> 20, 100, 10_000);
+    }
+}

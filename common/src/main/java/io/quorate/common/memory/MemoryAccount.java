@@ -1,0 +1,92 @@
+package io.quorate.common.memory;
+
+/// What one consumer holds of a pool, as the sum of its [Reservation]s. For one thread.
+///
+/// The pool is charged in whole units, rounded down: a short statement touches no shared counter and is never refused.
+/// The fixed charge of a connection covers the remainder.
+public final class MemoryAccount implements AutoCloseable {
+    private static final long UNIT_BYTES = 16 << 10;
+
+    private final MemoryPool pool;
+    private long heldBytes;
+    private boolean isClosed;
+
+    public MemoryAccount(MemoryPool pool) {
+        this.pool = pool;
+    }
+
+    /// An empty reservation.
+    ///
+    /// @param what it is for, for errors: "a cursor"
+    public Reservation open(String what) {
+        return new Reservation(what);
+    }
+
+    /// Throws as [Reservation#resize].
+    public Reservation reserve(String what, long bytes) {
+        Reservation reservation = open(what);
+        reservation.resize(bytes);
+        return reservation;
+    }
+
+    /// Releases all reservations. They have no effect afterwards.
+    @Override
+    public void close() {
+        pool.release(charge(heldBytes));
+        isClosed = true;
+    }
+
+    private long charge(long bytes) {
+        return isClosed ? 0 : bytes & -UNIT_BYTES;
+    }
+
+    /// The bytes of one object.
+    public final class Reservation {
+        private final String what;
+        private long bytes;
+
+        private Reservation(String what) {
+            this.what = what;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+
+        /// Throws 53200 or 54000, and then keeps its size. Shrinking never fails.
+        public void resize(long newBytes) {
+            resize(newBytes, true);
+        }
+
+        public boolean tryResize(long newBytes) {
+            return resize(newBytes, false);
+        }
+
+        public void grow(long moreBytes) {
+            resize(bytes + moreBytes);
+        }
+
+        public void growTo(long bytesMin) {
+            resize(Math.max(bytes, bytesMin));
+        }
+
+        public void release() {
+            resize(0);
+        }
+
+        private boolean resize(long newBytes, boolean isRequired) {
+            long total = heldBytes - bytes + newBytes;
+            long more = charge(total) - charge(heldBytes);
+            if (more < 0) {
+                pool.release(-more);
+            } else if (more > 0 && isRequired) {
+                pool.take(more, total, what);
+            } else if (more > 0 && !pool.tryTake(more, total)) {
+                return false;
+            }
+            heldBytes = total;
+            bytes = newBytes;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorate.common.memory;
+
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import java.util.function.Supplier;
+
+/// What the running statement holds outside its operators: its syntax tree and plan, folded constants, and values
+/// in flight. Like a cancellation it is bound to the thread, so the parser and functions need no parameter for it.
+/// Outside [#call] the static methods do nothing. They throw 53200 or 54000.
+///
+/// When a value becomes garbage is not known, so values are counted by their peak until the request ends.
+public final class StatementMemory {
+    /// Values and rows below this size are not counted.
+    public static final int LARGE_BYTES = 8 << 10;
+
+    private static final ScopedValue<StatementMemory> CURRENT = ScopedValue.newInstance();
+
+    private final Reservation plan;
+    private final Reservation constants;
+    private final Reservation peak;
+    private long pinnedBytes;
+
+    public StatementMemory(MemoryAccount account) {
+        plan = account.open("the statement");
+        constants = account.open("the statement's constants");
+        peak = account.open("a row or value");
+    }
+
+    /// Runs a request with this as the thread's statement memory.
+    public <T> T call(Supplier<T> request) {
+        try {
+            return ScopedValue.where(CURRENT, this).call(request::get);
+        } finally {
+            pinnedBytes = 0;
+            peak.release();
+        }
+    }
+
+    /// The syntax tree and the plan.
+    public Reservation plan() {
+        return plan;
+    }
+
+    public Reservation constants() {
+        return constants;
+    }
+
+    public long peakBytes() {
+        return peak.bytes();
+    }
+
+    public static void addToPlan(long bytes) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().plan.grow(bytes);
+        }
+    }
+
+    public static void addConstant(long bytes) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().constants.grow(bytes);
+        }
+    }
+
+    /// The statement needs this much for a moment, on top of what is pinned.
+    public static void need(long bytes) {
+        if (bytes >= LARGE_BYTES && CURRENT.isBound()) {
+            StatementMemory memory = CURRENT.get();
+            memory.peak.growTo(memory.pinnedBytes + bytes);
+        }
+    }
+
+    /// A value stays alive while others are computed, until [#unpin].
+    public static void pin(long bytes) {
+        if (CURRENT.isBound()) {
+            need(bytes);
+            CURRENT.get().pinnedBytes += bytes;
+        }
+    }
+
+    public static void unpin(long bytes) {
+        if (bytes > 0 && CURRENT.isBound()) {
+            CURRENT.get().pinnedBytes -= bytes;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// Heap accounting: pools with limits, and the accounts that draw on them. `docs/memory.md` lists the limits.
+@NullMarked
+package io.quorate.common.memory;
+
+import org.jspecify.annotations.NullMarked;
