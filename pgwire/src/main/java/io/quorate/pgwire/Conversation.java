@@ -1,6 +1,7 @@
 package io.quorate.pgwire;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
@@ -15,13 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The two query protocols over one session. After an error in the extended one, everything up to the
 /// next Sync is skipped.
 final class Conversation {
-    private static final Logger log = LoggerFactory.getLogger(Conversation.class);
+
     private static final int FLUSH_BYTES = 32 * 1024;
     private static final int[] TEXT = {};
 
@@ -114,10 +113,8 @@ final class Conversation {
                 runSimple(session.prepare(statement));
             }
             session.sync();
-        } catch (QuorateException error) {
-            report(error);
-        } catch (StackOverflowError tooDeep) {
-            report(tooComplex(tooDeep));
+        } catch (RuntimeException | Error failure) {
+            report(InternalErrors.ofStatement(failure));
         } finally {
             forgetPortalsOutsideTransaction();
         }
@@ -158,11 +155,8 @@ final class Conversation {
                         throw new QuorateException(
                                 ErrorCode.PROTOCOL_VIOLATION, "not an extended query message");
             }
-        } catch (QuorateException error) {
-            report(error);
-            skipping = true;
-        } catch (StackOverflowError tooDeep) {
-            report(tooComplex(tooDeep));
+        } catch (RuntimeException | Error failure) {
+            report(InternalErrors.ofStatement(failure));
             skipping = true;
         }
         if (reply.buffer().length() >= FLUSH_BYTES) {
@@ -319,8 +313,8 @@ final class Conversation {
         skipping = false;
         try {
             session.sync();
-        } catch (QuorateException error) {
-            report(error);
+        } catch (RuntimeException | Error failure) {
+            report(InternalErrors.ofStatement(failure));
         }
         forgetPortalsOutsideTransaction();
         ready();
@@ -349,13 +343,6 @@ final class Conversation {
             throw error;
         }
         reply.error("ERROR", error);
-    }
-
-    /// The parser refuses what is nested too deeply for itself; what comes after it may need more room.
-    private static QuorateException tooComplex(StackOverflowError cause) {
-        log.warn("a statement is nested too deeply", cause);
-        return new QuorateException(ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
-                .withDetail("The statement nests its expressions or queries too deeply.");
     }
 
     private void functionCall() {

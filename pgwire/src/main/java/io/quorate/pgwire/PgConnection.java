@@ -1,10 +1,10 @@
 package io.quorate.pgwire;
 
-import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
@@ -51,11 +51,9 @@ final class PgConnection implements Client {
                         () -> {
                             try {
                                 run();
-                            } catch (InvariantBroken broken) {
-                                breakDown(broken);
-                                throw broken;
                             } catch (RuntimeException | Error unexpected) {
                                 breakDown(unexpected);
+                                InternalErrors.rethrowIfFatal(unexpected);
                             } finally {
                                 io.close();
                                 onEnd.run();
@@ -206,8 +204,8 @@ final class PgConnection implements Client {
                 || message instanceof FrontendMessage.Execute;
     }
 
-    /// After a mistake of ours the session is in no known state, so the connection ends; the client is
-    /// told why. A broken invariant ends the node as well.
+    /// A failure outside a statement, such as during a rollback, leaves the session in an unknown state: the
+    /// connection ends, and the client is told why.
     private void breakDown(Throwable unexpected) {
         log.error("connection failed remote={}", io.remoteAddress(), unexpected);
         reply.fatal(ErrorCode.INTERNAL_ERROR, "internal error: " + unexpected);

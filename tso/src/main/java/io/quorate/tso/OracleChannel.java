@@ -1,5 +1,6 @@
 package io.quorate.tso;
 
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
@@ -81,7 +82,11 @@ final class OracleChannel {
 
     private TsoReply askNode(NodeId target, TsoRequest request) {
         if (target.equals(env.node())) {
-            return local.handle(request);
+            try {
+                return local.handle(request);
+            } catch (InvariantBroken broken) {
+                throw broken.fatal();
+            }
         }
         return switch (env.network().call(target, service, request, CALL_NANOS)) {
             case CallResult.Answered<TsoReply>(TsoReply reply) -> reply;

@@ -1,5 +1,6 @@
 package io.quorate.server.net;
 
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import java.util.Map;
@@ -61,6 +62,9 @@ public final class LocalHub {
             }
             try {
                 return new CallResult.Answered<>(handler.handle(node, request));
+            } catch (InvariantBroken broken) {
+                // As on the thread that a handler has between processes.
+                throw broken.fatal();
             } catch (RuntimeException failure) {
                 log.error("handler failed service={} node={}", service.name(), to, failure);
                 return new CallResult.NoAnswer<>(String.valueOf(failure));

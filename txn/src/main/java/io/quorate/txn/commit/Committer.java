@@ -1,8 +1,10 @@
 package io.quorate.txn.commit;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
@@ -58,7 +60,7 @@ public final class Committer {
     public CommitOutcome commit(CommitPlan plan) {
         Prewriter prewriter = new Prewriter(calls, resolver, detector, plan);
         CommitDriver driver = new CommitDriver(calls, oracle, keepAlive, prewriter, plan);
-        CommitOutcome outcome = driver.run();
+        CommitOutcome outcome = drive(driver);
         keepAlive.forget(plan.start());
         switch (outcome) {
             case CommitOutcome.Committed(Timestamp commit) -> {
@@ -89,6 +91,19 @@ public final class Committer {
             }
         }
         return outcome;
+    }
+
+    /// A bug in the middle of the protocol must not be reported as a rollback: the transaction may be committed.
+    private static CommitOutcome drive(CommitDriver driver) {
+        try {
+            return driver.run();
+        } catch (QuorateException unsent) {
+            throw unsent;
+        } catch (InvariantBroken broken) {
+            throw broken.fatal();
+        } catch (RuntimeException | Error failure) {
+            return new CommitOutcome.Unknown(InternalErrors.ofStatement(failure).message());
+        }
     }
 
     /// Gives back the locks of a transaction that prewrote nothing, in the background.

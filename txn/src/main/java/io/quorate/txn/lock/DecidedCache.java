@@ -1,6 +1,6 @@
 package io.quorate.txn.lock;
 
-import io.quorate.common.check.Check;
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.tso.api.Timestamp;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -48,10 +48,10 @@ final class DecidedCache {
         lock.lock();
         try {
             Decision before = decisions.put(start, decision);
-            Check.that(
-                    before == null || before.equals(decision),
-                    "the fate of transaction %s never changes",
-                    start);
+            if (before != null && !before.equals(decision)) {
+                throw new InvariantBroken("the fate of transaction " + start + " never changes")
+                        .fatal();
+            }
             if (decisions.size() > ENTRIES_MAX) {
                 decisions.remove(decisions.keySet().iterator().next());
             }
