@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
@@ -77,6 +78,12 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         isFirst = false;
     }
 
+    /// Forgets the values of `currval` and `lastval`.
+    void discardSequences() {
+        drawn.clear();
+        lastDrawn = 0;
+    }
+
     /// The running statement changed the schema, and goes on with this one.
     void see(Schema changed) {
         schema = changed;
@@ -133,12 +140,12 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public @Nullable String setting(String name) {
-        return session.shown(name);
+        return settings.get(name);
     }
 
     @Override
     public void changeSetting(String name, String value, boolean local) {
-        settings.set(name, value, local);
+        settings.set(name, value, local, Settings.Phase.AFTER_FIRST_QUERY);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class CursorStatements {
     String declare(UtilityStatement.DeclareCursor declare) {
         refuseUnsupported(declare);
         String name = declare.name().text();
-        if (!declare.hold() && !transactions.isExplicit()) {
+        if (!declare.hold() && !session.isInBlock()) {
             throw new QuorateException(
                     ErrorCode.NO_ACTIVE_SQL_TRANSACTION,
                     "DECLARE CURSOR can only be used in transaction blocks");

@@ -84,6 +84,12 @@ final class Cursors {
         open.values().forEach(cursor -> cursor.isHeld = true);
     }
 
+    /// RELEASE: what was opened under the released savepoints now belongs to the enclosing one.
+    void release(int savepointsLeft) {
+        open.values()
+                .forEach(cursor -> cursor.savepoints = Math.min(cursor.savepoints, savepointsLeft));
+    }
+
     /// Back at a savepoint that so many others were before: what was declared since is gone.
     void rollbackTo(int savepointsBefore) {
         closeIf(cursor -> !cursor.isHeld && cursor.savepoints > savepointsBefore);
@@ -96,7 +102,7 @@ final class Cursors {
         private final Workspace workspace;
         private final boolean forwardOnly;
         private final boolean hold;
-        private final int savepoints;
+        private int savepoints;
         private long place;
         private boolean isHeld;
 

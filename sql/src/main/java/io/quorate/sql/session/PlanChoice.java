@@ -2,7 +2,6 @@ package io.quorate.sql.session;
 
 import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.plan.Planner;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class PlanChoice {
     private static final String AUTO = "auto";
     private static final String CUSTOM = "force_custom_plan";
-    private static final String GENERIC = "force_generic_plan";
 
     /// What `plan_cache_mode` can be.
-    static final List<String> MODES = List.of(AUTO, GENERIC, CUSTOM);
 
     private static final int CUSTOM_FIRST = 5;
 
@@ -36,7 +33,7 @@ final class PlanChoice {
         }
     }
 
-    /// @param mode one of [#MODES]
+    /// @param mode the value of `plan_cache_mode`
     /// @param generic made without the values
     /// @param custom makes a plan for them
     PhysicalPlan choose(

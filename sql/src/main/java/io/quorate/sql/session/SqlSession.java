@@ -26,6 +26,8 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.plan.Planner;
 import io.quorate.sql.plan.StageChoice;
+import io.quorate.sql.session.setting.DerivedSettings;
+import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeBinary;
@@ -62,6 +64,9 @@ public final class SqlSession implements Session {
     private final List<Notice> notices = new ArrayList<>();
     private boolean syncExpected;
 
+    /// Whether a message of several statements is running; they form an implicit transaction block.
+    private boolean inImplicitBlock;
+
     public SqlSession(
             Services services,
             String user,
@@ -74,10 +79,10 @@ public final class SqlSession implements Session {
         this.user = user;
         this.processId = processId;
         this.onClose = onClose;
-        settings = new Settings(SettingDefinition.all(user));
+        settings = new Settings(Map.of("session_authorization", user), this::notice);
         startSettings.forEach(settings::start);
         activity = new Activity(services.env().clock(), client, applicationName());
-        derived = new DerivedSettings(settings, services.catalogFunctions(), user);
+        derived = new DerivedSettings(settings, services.catalogFunctions()::names, user);
         workspaces = new Workspaces(services, settings);
         Cursors cursors = new Cursors(workspaces);
         transactions =
@@ -190,7 +195,8 @@ public final class SqlSession implements Session {
 
     @Override
     public Prepared prepare(ScriptStatement statement) {
-        if (statement instanceof Parsed) {
+        if (statement instanceof Parsed sent) {
+            inImplicitBlock = !sent.alone();
             limitTime();
         }
         StatementHandle handle =
@@ -284,6 +290,7 @@ public final class SqlSession implements Session {
 
     @Override
     public void sync() {
+        inImplicitBlock = false;
         syncExpected = false;
         try {
             if (!transactions.isExplicit()) {
@@ -298,6 +305,7 @@ public final class SqlSession implements Session {
 
     @Override
     public void fail() {
+        inImplicitBlock = false;
         syncExpected = false;
         transactions.fail();
         workspaces.endStatements();
@@ -360,9 +368,21 @@ public final class SqlSession implements Session {
                 calls.transactionMicros());
     }
 
-    /// A setting as SHOW sees it; null where there is no such setting.
-    @Nullable String shown(String name) {
-        return settings.get(transactions.settingInEffect(name));
+    Settings settings() {
+        return settings;
+    }
+
+    /// Whether the running statement is in a transaction block, explicit or implicit.
+    boolean isInBlock() {
+        return inImplicitBlock || transactions.isExplicit();
+    }
+
+    /// Warns of a command whose effect ends with its own transaction.
+    void warnOutsideBlock(String command) {
+        if (!isInBlock()) {
+            String message = command + " can only be used in transaction blocks";
+            notice(new Notice("WARNING", "25P01", message, null, null));
+        }
     }
 
     Workspaces workspaces() {
@@ -387,6 +407,9 @@ public final class SqlSession implements Session {
     }
 
     void notice(Notice notice) {
+        if (!settings.admits(notice)) {
+            return;
+        }
         notices.add(notice);
     }
 

@@ -13,6 +13,7 @@ import io.quorate.sql.ddl.SchemaTransaction;
 import io.quorate.sql.ddl.TemporaryObjects;
 import io.quorate.sql.exec.DeferredDuties;
 import io.quorate.sql.exec.ExecutionContext;
+import io.quorate.sql.session.setting.Settings;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -98,11 +99,7 @@ final class TransactionState {
         if (explicit) {
             return false;
         }
-        if (!implicit) {
-            settings.beginTransaction();
-            settings.set("transaction_isolation", value("default_transaction_isolation"), true);
-            settings.set("transaction_read_only", value("default_transaction_read_only"), true);
-        }
+
         explicit = true;
         implicit = false;
         return true;
@@ -155,7 +152,7 @@ final class TransactionState {
 
     /// A transaction for one statement alone, which this state does not keep.
     Transaction alone(LockMode mode) {
-        settings.beginTransaction();
+
         // Only a statement without locks is checked as a whole and can run again at its commit.
         return manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
     }
@@ -170,7 +167,7 @@ final class TransactionState {
     }
 
     boolean isReadOnly() {
-        return modes().isReadOnly();
+        return settings.forStatements().isReadOnly();
     }
 
     /// The transaction writes to a table as `bound` has it.
@@ -264,6 +261,7 @@ final class TransactionState {
     void release(String name) {
         int index = indexOf(name);
         savepoints.subList(index, savepoints.size()).clear();
+        cursors.release(index);
     }
 
     void rollbackTo(String name) {
@@ -386,7 +384,6 @@ final class TransactionState {
     private void startImplicit() {
         if (!explicit && !implicit) {
             implicit = true;
-            settings.beginTransaction();
         }
     }
 
@@ -396,17 +393,8 @@ final class TransactionState {
                 isolation(), mode, isReadOnly(), autocommit, lockTimeoutMillis);
     }
 
-    /// Outside of a transaction block the modes of the next transaction are the session's.
-    String settingInEffect(String name) {
-        return Settings.isOfTransaction(name) && !explicit ? "default_" + name : name;
-    }
-
     private Isolation isolation() {
-        return modes().isolation();
-    }
-
-    private StatementSettings.Modes modes() {
-        return explicit ? settings.forStatements().inBlock() : settings.forStatements().byDefault();
+        return settings.forStatements().isolation();
     }
 
     private int indexOf(String name) {
@@ -418,9 +406,5 @@ final class TransactionState {
         throw new QuorateException(
                 ErrorCode.INVALID_SAVEPOINT_SPECIFICATION,
                 "savepoint \"" + name + "\" does not exist");
-    }
-
-    private String value(String setting) {
-        return Check.present(settings.get(setting), "the setting is a known one");
     }
 }

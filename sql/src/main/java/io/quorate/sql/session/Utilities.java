@@ -4,7 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
-import io.quorate.sql.bind.TypeBinder;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -16,15 +15,9 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
-import io.quorate.sql.type.DateTimes;
-import io.quorate.sql.type.Interval;
-import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeText;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.util.ArrayList;
+import io.quorate.sql.session.setting.Settings;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Utilities {
     private final SqlSession session;
 
-    private final Settings settings;
+    private final SettingStatements settings;
     private final TransactionState transactions;
     private final SchemaStatements schemaStatements;
     private final IntegrityStatements integrity;
@@ -50,7 +43,7 @@ final class Utilities {
             Cursors openCursors) {
         this.session = session;
 
-        this.settings = settings;
+        this.settings = new SettingStatements(session, settings, transactions);
         this.transactions = transactions;
         schemaStatements = new SchemaStatements(session, services, transactions);
         integrity = new IntegrityStatements(session, services, transactions, schemaStatements);
@@ -75,7 +68,7 @@ final class Utilities {
     /// The columns a statement returns; null for none.
     @Nullable List<OutputColumn> columnsOf(Statement statement) {
         return switch (statement) {
-            case SessionStatement.Show show -> showColumns(show.name());
+            case SessionStatement.Show show -> settings.showColumns(show.name());
             case UtilityStatement.Explain explain ->
                     List.of(OutputColumn.computed("QUERY PLAN", Explanations.typeOf(explain)));
             case UtilityStatement.Execute execute -> prepared.columnsOf(execute);
@@ -94,9 +87,9 @@ final class Utilities {
         }
         return switch (statement) {
             case TransactionStatement transaction -> done(transaction(transaction));
-            case SessionStatement.Set set -> done(set(set));
-            case SessionStatement.Show show -> show(show.name());
-            case SessionStatement.Reset reset -> done(reset(reset.name()));
+            case SessionStatement.Set set -> done(settings.set(set));
+            case SessionStatement.Show show -> settings.show(show.name());
+            case SessionStatement.Reset reset -> done(settings.reset(reset.name()));
             case SessionStatement.Discard discard -> done(discard(discard));
             case SessionStatement.Listen _,
                     SessionStatement.Notify _,
@@ -138,11 +131,13 @@ final class Utilities {
     private String transaction(TransactionStatement statement) {
         return switch (statement) {
             case TransactionStatement.Begin begin -> {
+                // First, so that a refused mode does not open a block.
+                settings.setModes(begin.modes(), false);
                 if (!transactions.begin()) {
                     warn("25001", "there is already a transaction in progress");
                 }
                 session.calls().beginStatement(transactions.schema());
-                applyModes(begin.modes(), "transaction_isolation", "transaction_read_only", true);
+
                 yield begin.start() ? "START TRANSACTION" : "BEGIN";
             }
             case TransactionStatement.Commit commit ->
@@ -171,13 +166,11 @@ final class Utilities {
                 yield "ROLLBACK";
             }
             case TransactionStatement.SetTransaction set -> {
-                setTransaction(set);
+                settings.setTransaction(set);
                 yield "SET";
             }
             case TransactionStatement.SetConstraints set -> {
-                if (!transactions.isExplicit()) {
-                    warn("25P01", "SET CONSTRAINTS can only be used in transaction blocks");
-                }
+                session.warnOutsideBlock("SET CONSTRAINTS");
                 new ConstraintModes(session, transactions).set(set);
                 yield "SET CONSTRAINTS";
             }
@@ -186,42 +179,6 @@ final class Utilities {
             case TransactionStatement.TwoPhase twoPhase ->
                     throw unsupported("PREPARE TRANSACTION", twoPhase.position());
         };
-    }
-
-    private void setTransaction(TransactionStatement.SetTransaction set) {
-        if (set.session()) {
-            applyModes(
-                    set.modes(),
-                    "default_transaction_isolation",
-                    "default_transaction_read_only",
-                    false);
-            return;
-        }
-        if (!transactions.isExplicit()) {
-            warn("25P01", "SET TRANSACTION can only be used in transaction blocks");
-            return;
-        }
-        if (transactions.hasSnapshot() && set.modes().isolation() != null) {
-            throw new QuorateException(
-                    ErrorCode.ACTIVE_SQL_TRANSACTION,
-                    "SET TRANSACTION ISOLATION LEVEL must be called before any query");
-        }
-        applyModes(set.modes(), "transaction_isolation", "transaction_read_only", true);
-    }
-
-    private void applyModes(
-            TransactionStatement.Modes modes,
-            String isolationName,
-            String readOnlyName,
-            boolean local) {
-        TransactionStatement.Isolation isolation = modes.isolation();
-        if (isolation != null) {
-            settings.set(isolationName, isolation.sql(), local);
-        }
-        Boolean readOnly = modes.readOnly();
-        if (readOnly != null) {
-            settings.set(readOnlyName, readOnly ? "on" : "off", local);
-        }
     }
 
     /// Ends the transaction; AND CHAIN begins another one of the same kind.
@@ -233,14 +190,12 @@ final class Utilities {
         } else if (!transactions.isExplicit()) {
             warn("25P01", "there is no transaction in progress");
         }
-        String isolation = settings.require("transaction_isolation", "");
-        String readOnly = settings.require("transaction_read_only", "");
+        Map<String, String> modes = chain ? settings.modes() : Map.of();
         boolean committed = ending.getAsBoolean();
         if (chain) {
             transactions.begin();
             session.calls().beginStatement(transactions.schema());
-            settings.set("transaction_isolation", isolation, true);
-            settings.set("transaction_read_only", readOnly, true);
+            modes.forEach((name, value) -> settings.change(name, value, true));
         }
         return committed ? "COMMIT" : "ROLLBACK";
     }
@@ -253,113 +208,6 @@ final class Utilities {
         }
     }
 
-    private String set(SessionStatement.Set set) {
-        if (set.name().equals("session_authorization") || set.name().equals("role")) {
-            return setRole(set);
-        }
-
-        if (set.local() && !transactions.isExplicit()) {
-            warn("25P01", "SET LOCAL can only be used in transaction blocks");
-            return "SET";
-        }
-        if (set.values().isEmpty()) {
-            settings.reset(set.name(), set.local());
-            return "SET";
-        }
-        List<String> parts = new ArrayList<>();
-        for (SessionStatement.SettingValue value : set.values()) {
-            parts.add(
-                    switch (value) {
-                        case SessionStatement.SettingValue.Text text -> text.text();
-                        case SessionStatement.SettingValue.Number number -> number.text();
-                        case SessionStatement.SettingValue.Interval interval -> hoursOf(interval);
-                    });
-        }
-        String name = set.name();
-        if (name.equals("transaction_isolation") && transactions.hasSnapshot()) {
-            throw new QuorateException(
-                    ErrorCode.ACTIVE_SQL_TRANSACTION,
-                    "SET TRANSACTION ISOLATION LEVEL must be called before any query");
-        }
-        settings.set(name, String.join(", ", parts), set.local());
-        if (settings.isWithoutEffect(name)) {
-            notice("NOTICE", "01000", "\"" + name + "\" has no effect");
-        }
-        return "SET";
-    }
-
-    /// The hours east of Greenwich that an interval tells.
-    private String hoursOf(SessionStatement.SettingValue.Interval written) {
-        SqlType type = TypeBinder.resolve(written.type());
-        Interval interval = (Interval) TypeText.decode(type, written.text(), session.format());
-        if (interval.months() != 0 || interval.days() != 0) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_PARAMETER_VALUE,
-                    "cannot specify "
-                            + (interval.months() != 0 ? "months" : "days")
-                            + " in time zone interval");
-        }
-        return BigDecimal.valueOf(interval.micros())
-                .divide(BigDecimal.valueOf(DateTimes.MICROS_PER_HOUR), MathContext.DECIMAL64)
-                .toPlainString();
-    }
-
-    /// Only the superuser can act in a session; asking for him, or for nobody else, is fine.
-    private String setRole(SessionStatement.Set set) {
-        for (SessionStatement.SettingValue value : set.values()) {
-            if (value instanceof SessionStatement.SettingValue.Text text
-                    && !text.text().equals("none")
-                    && !text.text().equals(session.user())) {
-                if (transactions.schema().role(text.text()) != null) {
-                    throw unsupported("acting as another role", set.position());
-                }
-                throw new QuorateException(
-                        ErrorCode.INVALID_PARAMETER_VALUE,
-                        "role \"" + text.text() + "\" does not exist");
-            }
-        }
-        return "SET";
-    }
-
-    private String reset(String name) {
-        if (name.equals("all")) {
-            settings.resetAll();
-        } else if (!name.equals("role") && !name.equals("session_authorization")) {
-            settings.reset(name, false);
-        }
-        return "RESET";
-    }
-
-    private static List<OutputColumn> showColumns(String name) {
-        if (name.equals("all")) {
-            return List.of(
-                    OutputColumn.computed("name", SqlType.TEXT),
-                    OutputColumn.computed("setting", SqlType.TEXT),
-                    OutputColumn.computed("description", SqlType.TEXT));
-        }
-        return List.of(OutputColumn.computed(properName(name), SqlType.TEXT));
-    }
-
-    private static String properName(String name) {
-        SettingDefinition definition = SettingDefinition.all("").get(name.toLowerCase(Locale.ROOT));
-        return definition == null ? name : definition.name();
-    }
-
-    private UtilityResult show(String name) {
-        List<@Nullable Object[]> rows = new ArrayList<>();
-        if (name.equals("all")) {
-            for (SettingDefinition each : settings.all()) {
-                rows.add(
-                        new Object[] {
-                            each.name(), settings.require(each.name(), ""), each.description()
-                        });
-            }
-        } else {
-            rows.add(new Object[] {settings.require(transactions.settingInEffect(name), "")});
-        }
-        return new UtilityResult.Rows(rows, "SHOW");
-    }
-
     private String discard(SessionStatement.Discard discard) {
         switch (discard.kind()) {
             case ALL -> {
@@ -368,14 +216,16 @@ final class Utilities {
                             ErrorCode.ACTIVE_SQL_TRANSACTION,
                             "DISCARD ALL cannot run inside a transaction block");
                 }
-                settings.resetAll();
+                settings.reset("all");
+                session.calls().discardSequences();
                 session.named().clear();
                 cursors.close(new UtilityStatement.CloseCursor(null, discard.position()));
                 transactions.temporary().discard();
             }
             case TEMP -> transactions.temporary().discard();
-            case PLANS, SEQUENCES -> {
-                // Nothing of the kind outlives a statement.
+            case SEQUENCES -> session.calls().discardSequences();
+            case PLANS -> {
+                // Cached plans belong to the node and are invalidated by schema changes.
             }
         }
         return "DISCARD " + discard.kind();

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.spill.Workspace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

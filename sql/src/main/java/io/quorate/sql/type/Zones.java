@@ -93,7 +93,7 @@ public final class Zones {
                     "invalid value for parameter \"TimeZone\": \"" + value + "\"");
         }
         // The name as tzdb writes it.
-        return NAMES.containsKey(value) ? NAMES.ceilingKey(value) : value;
+        return NAMES.containsKey(value) ? NAMES.ceilingKey(value) : value.toUpperCase(Locale.ROOT);
     }
 
     /// By its full name or in the form of POSIX, such as a value that [#setting] made. 22023 where there is

@@ -1,4 +1,4 @@
-package io.quorate.sql.session;
+package io.quorate.sql.session.setting;
 
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.plan.StageChoice;
@@ -6,15 +6,15 @@ import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SessionFormat.IntervalStyle;
 import io.quorate.sql.type.Zones;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// What every value and every name needs to know of the settings, kept until one of them changes.
-final class DerivedSettings {
+public final class DerivedSettings {
     private final Settings settings;
-    private final CatalogFunctions catalog;
+    private final BiFunction<Schema, List<String>, ObjectNames> names;
     private final String user;
     private @Nullable Read read;
     private @Nullable Path path;
@@ -23,8 +23,7 @@ final class DerivedSettings {
     /// The settings, read.
     ///
     /// @param plain a format that knows neither the transaction nor the schema
-    private record Read(
-            long version, List<String> searchPath, SessionFormat plain, StageChoice stages) {}
+    private record Read(long version, String searchPath, SessionFormat plain, StageChoice stages) {}
 
     /// The schemas of `search_path` that exist in a schema.
     private record Path(Read of, Schema schema, List<String> existing) {}
@@ -33,43 +32,26 @@ final class DerivedSettings {
     private record Made(Read of, Schema schema, SessionFormat format) {}
 
     /// @param user what `"$user"` in `search_path` stands for
-    DerivedSettings(Settings settings, CatalogFunctions catalog, String user) {
+    public DerivedSettings(
+            Settings settings, BiFunction<Schema, List<String>, ObjectNames> names, String user) {
         this.user = user;
         this.settings = settings;
-        this.catalog = catalog;
+        this.names = names;
     }
 
     /// The schemas of `search_path`, those that exist, and that of temporary objects.
-    List<String> searchPath(Schema schema) {
+    public List<String> searchPath(Schema schema) {
         Read now = read();
         Path last = path;
         if (last == null || last.of() != now || last.schema() != schema) {
-            last = new Path(now, schema, existing(now.searchPath(), schema));
+            last = new Path(now, schema, SearchPath.resolve(now.searchPath(), user, schema));
             path = last;
         }
         return last.existing();
     }
 
-    /// Temporary objects come first where they are not named.
-    private static List<String> existing(List<String> written, Schema schema) {
-        List<String> path = new ArrayList<>();
-        String temporary = schema.temporaryNamespace();
-        if (temporary != null && !written.contains(Schema.TEMPORARY)) {
-            path.add(temporary);
-        }
-        for (String name : written) {
-            boolean isTemporary = name.equals(Schema.TEMPORARY);
-            if (isTemporary && temporary != null) {
-                path.add(temporary);
-            } else if (schema.hasNamespace(name)) {
-                path.add(name);
-            }
-        }
-        return List.copyOf(path);
-    }
-
     /// @param micros when the transaction began; microseconds since 2000-01-01 UTC
-    SessionFormat format(Schema schema, long micros) {
+    public SessionFormat format(Schema schema, long micros) {
         Read now = read();
         Made last = made;
         if (last != null
@@ -81,20 +63,20 @@ final class DerivedSettings {
         SessionFormat format =
                 now.plain()
                         .withTransactionMicros(micros)
-                        .withNames(catalog.names(schema, searchPath(schema)));
+                        .withNames(names.apply(schema, searchPath(schema)));
         made = new Made(now, schema, format);
         return format;
     }
 
-    StageChoice stages() {
+    public StageChoice stages() {
         return read().stages();
     }
 
     private Read read() {
         Read last = read;
         if (last == null || last.version() != settings.version()) {
-            List<String> path = schemasOf(settings.require("search_path", ""));
-            String stages = settings.require("distributed_queries", "auto");
+            String path = settings.require("search_path");
+            String stages = settings.require("distributed_queries");
             last =
                     new Read(
                             settings.version(),
@@ -107,31 +89,16 @@ final class DerivedSettings {
     }
 
     private SessionFormat plainFormat() {
-        String zone = settings.require("timezone", "UTC");
-        String dateStyle = settings.require("datestyle", "");
+        String zone = settings.require("timezone");
+        String dateStyle = settings.require("datestyle");
         return new SessionFormat(
                 Zones.ofName(zone),
                 DateStyles.style(dateStyle),
                 DateStyles.order(dateStyle),
-                IntervalStyle.valueOf(
-                        settings.require("intervalstyle", "").toUpperCase(Locale.ROOT)),
-                Integer.parseInt(settings.require("extra_float_digits", "")),
-                settings.require("bytea_output", "").equals("hex"),
+                IntervalStyle.valueOf(settings.require("intervalstyle").toUpperCase(Locale.ROOT)),
+                Integer.parseInt(settings.require("extra_float_digits")),
+                settings.require("bytea_output").equals("hex"),
                 0,
                 ObjectNames.NONE);
-    }
-
-    private List<String> schemasOf(String searchPath) {
-        List<String> names = new ArrayList<>();
-        for (String part : searchPath.split(",")) {
-            String name = part.strip();
-            if (name.startsWith("\"") && name.endsWith("\"") && name.length() > 1) {
-                name = name.substring(1, name.length() - 1);
-            }
-            if (!name.isEmpty()) {
-                names.add(name.equals("$user") ? user : name);
-            }
-        }
-        return List.copyOf(names);
     }
 }

@@ -1,4 +1,4 @@
-package io.quorate.sql.session;
+package io.quorate.sql.session.setting;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;

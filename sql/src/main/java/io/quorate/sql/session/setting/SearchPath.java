@@ -1,0 +1,66 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.parse.print.Identifiers;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// The value of `search_path`: a comma-separated list of identifiers.
+public final class SearchPath {
+    private SearchPath() {}
+
+    /// Writes one argument of SET as it appears in the list. An argument that is already in list syntax,
+    /// such as `'a, b'`, is kept.
+    public static String element(String argument) {
+        return argument.contains(",") || argument.startsWith("\"")
+                ? argument
+                : Identifiers.quote(argument);
+    }
+
+    /// The listed schemas that exist, each once. The temporary schema comes first unless it is listed.
+    ///
+    /// @param user what `"$user"` stands for
+    static List<String> resolve(String value, String user, Schema schema) {
+        List<String> names = split(value).stream().map(each -> nameOf(each, schema)).toList();
+        Set<String> path = new LinkedHashSet<>();
+        String temporary = schema.temporaryNamespace();
+        if (temporary != null && !names.contains(Schema.TEMPORARY)) {
+            path.add(temporary);
+        }
+        for (String listed : names) {
+            String name = listed.equals("$user") ? user : listed;
+            if (name.equals(Schema.TEMPORARY) && temporary != null) {
+                path.add(temporary);
+            } else if (schema.hasNamespace(name)) {
+                path.add(name);
+            }
+        }
+        return List.copyOf(path);
+    }
+
+    private static List<String> split(String value) {
+        List<String> elements = new ArrayList<>();
+        boolean quoted = false;
+        int start = 0;
+        for (int i = 0; i < value.length(); i++) {
+            quoted ^= value.charAt(i) == '"';
+            if (value.charAt(i) == ',' && !quoted) {
+                elements.add(value.substring(start, i).strip());
+                start = i + 1;
+            }
+        }
+        elements.add(value.substring(start).strip());
+        return elements;
+    }
+
+    /// An unquoted name is folded to lower case, unless a schema has exactly that spelling.
+    private static String nameOf(String element, Schema schema) {
+        if (element.length() > 1 && element.startsWith("\"") && element.endsWith("\"")) {
+            return element.substring(1, element.length() - 1).replace("\"\"", "\"");
+        }
+        return schema.hasNamespace(element) ? element : element.toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,214 @@
+package io.quorate.sql.session.setting;
+
+import static io.quorate.sql.session.setting.ValueRule.bool;
+import static io.quorate.sql.session.setting.ValueRule.oneOf;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.session.setting.SettingDefinition.Effect;
+import io.quorate.sql.session.setting.ValueRule.Input;
+import io.quorate.sql.type.Zones;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The definitions of all built-in settings.
+final class SettingCatalog {
+    static final NumberRule TIMEOUT = new NumberRule(true, "ms", 0, 0x1p63);
+    static final NumberRule WORK_MEMORY = new NumberRule(true, "kB", 64, Integer.MAX_VALUE);
+
+    /// The values of `client_min_messages`, least severe first.
+    static final List<String> MESSAGE_LEVELS =
+            List.of(
+                    "debug5", "debug4", "debug3", "debug2", "debug", "debug1", "log", "info",
+                    "notice", "warning", "error");
+
+    /// The settings whose values are sent to the client.
+    static final List<String> REPORTED =
+            List.of(
+                    "application_name",
+                    "client_encoding",
+                    "DateStyle",
+                    "default_transaction_read_only",
+                    "in_hot_standby",
+                    "integer_datetimes",
+                    "IntervalStyle",
+                    "is_superuser",
+                    "server_encoding",
+                    "server_version",
+                    "session_authorization",
+                    "standard_conforming_strings",
+                    "TimeZone");
+
+    private static final ValueRule TEXT = Input::value;
+
+    /// By lower-case name, sorted.
+    static final Map<String, SettingDefinition> ALL =
+            Collections.unmodifiableMap(new SettingCatalog().definitions);
+
+    private final Map<String, SettingDefinition> definitions = new TreeMap<>();
+
+    private SettingCatalog() {
+        applied("application_name", "", TEXT);
+        applied("bytea_output", "hex", oneOf("escape", "hex").orWarn());
+        applied("client_encoding", "UTF8", SettingCatalog::encoding);
+        applied(
+                "client_min_messages",
+                "notice",
+                oneOf(MESSAGE_LEVELS.toArray(String[]::new)).orWarn());
+        applied(
+                "DateStyle",
+                "ISO, MDY",
+                input -> DateStyles.accept(input.value(), input.current()));
+        applied("default_transaction_isolation", "read committed", SettingCatalog::isolation);
+        applied("default_transaction_read_only", "off", bool());
+        applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
+        applied("extra_float_digits", "1", SettingCatalog::floatDigits);
+        applied("idle_in_transaction_session_timeout", "0", TIMEOUT);
+        applied("idle_session_timeout", "0", TIMEOUT);
+        applied(
+                "IntervalStyle",
+                "postgres",
+                oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"));
+        applied("lock_timeout", "0", TIMEOUT);
+        applied(
+                "plan_cache_mode",
+                "auto",
+                oneOf("auto", "force_generic_plan", "force_custom_plan"));
+        applied("search_path", "\"$user\", public", TEXT);
+        applied("statement_timeout", "0", TIMEOUT);
+        applied("TimeZone", "UTC", input -> Zones.setting(input.value()));
+        applied("transaction_isolation", "read committed", SettingCatalog::isolation);
+        applied("transaction_mode", "pessimistic", oneOf("pessimistic", "optimistic"));
+        applied("transaction_read_only", "off", bool());
+        applied("work_mem", "64MB", WORK_MEMORY);
+
+        singleValue("array_nulls", "on", bool());
+        singleValue("default_table_access_method", "heap", TEXT);
+        singleValue("default_tablespace", "", TEXT);
+        singleValue("default_with_oids", "off", bool());
+        singleValue("quote_all_identifiers", "off", bool());
+        singleValue("session_replication_role", "origin", TEXT);
+        singleValue("standard_conforming_strings", "on", bool());
+        singleValue("synchronous_commit", "on", bool());
+        singleValue("transform_null_equals", "off", bool());
+
+        alwaysDefault("check_function_bodies", "on", bool());
+        alwaysDefault("default_transaction_deferrable", "off", bool());
+        alwaysDefault("lc_messages", "C", TEXT);
+        alwaysDefault("lc_monetary", "C", SettingCatalog::locale);
+        alwaysDefault("lc_numeric", "C", SettingCatalog::locale);
+        alwaysDefault("lc_time", "C", SettingCatalog::locale);
+        alwaysDefault("row_security", "on", bool());
+        alwaysDefault("transaction_deferrable", "off", bool());
+        alwaysDefault("xmlbinary", "base64", oneOf("base64", "hex"));
+        alwaysDefault("xmloption", "content", oneOf("content", "document"));
+
+        readOnly("in_hot_standby", "off");
+        readOnly("integer_datetimes", "on");
+        readOnly("is_superuser", "on");
+        readOnly("lc_collate", "C");
+        readOnly("lc_ctype", "C");
+        readOnly("max_identifier_length", "63");
+        readOnly("max_index_keys", "32");
+        readOnly("password_encryption", "scram-sha-256");
+        readOnly("server_encoding", "UTF8");
+        readOnly("server_version", "15.0");
+        readOnly("server_version_num", "150000");
+
+        addTuningSettings();
+    }
+
+    private void applied(String name, String value, ValueRule rule) {
+        add(new SettingDefinition(name, value, Effect.APPLIED, rule));
+    }
+
+    private void singleValue(String name, String value, ValueRule rule) {
+        applied(name, value, rule.only(value));
+    }
+
+    private void alwaysDefault(String name, String value, ValueRule rule) {
+        add(new SettingDefinition(name, value, Effect.ALWAYS_DEFAULT, rule));
+    }
+
+    private void readOnly(String name, String value) {
+        add(new SettingDefinition(name, value, Effect.READ_ONLY, TEXT));
+    }
+
+    private void add(SettingDefinition definition) {
+        definitions.put(definition.name().toLowerCase(Locale.ROOT), definition);
+    }
+
+    private void addTuningSettings() {
+        String resource = "settings-without-effect.tsv";
+        try (InputStream in = SettingCatalog.class.getResourceAsStream(resource)) {
+            byte[] bytes = Check.present(in, "the jar holds its resources").readAllBytes();
+            new String(bytes, StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .forEach(line -> add(tuningSetting(line.split("\t"))));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(resource, unreadable);
+        }
+    }
+
+    private static SettingDefinition tuningSetting(String[] fields) {
+        ValueRule rule =
+                switch (fields[2]) {
+                    case "bool" -> bool();
+                    case "enum" -> oneOf(fields[6].split(","));
+                    default ->
+                            new NumberRule(
+                                    fields[2].equals("integer"),
+                                    fields[3].equals("-") ? "" : fields[3],
+                                    Double.parseDouble(fields[4]),
+                                    Double.parseDouble(fields[5]));
+                };
+        return new SettingDefinition(fields[0], fields[1], Effect.NONE, rule);
+    }
+
+    /// Only the letters and digits of the name count: asyncpg sends `'utf-8'`, quotes included.
+    private static String encoding(Input input) {
+        return switch (input.folded().replaceAll("[^a-z0-9]", "")) {
+            case "utf8", "unicode", "sqlascii" -> "UTF8";
+            default ->
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "client encoding \"" + input.value() + "\" is not supported")
+                            .withHint("Use UTF8.");
+        };
+    }
+
+    /// Text that is not a number is an error; a number out of range is only a warning.
+    private static String floatDigits(Input input) {
+        new NumberRule(true, "", -Double.MAX_VALUE, Double.MAX_VALUE).accept(input);
+        return new NumberRule(true, "", -15, 3).orWarn().accept(input);
+    }
+
+    private static String locale(Input input) {
+        if (!input.value().matches("(|C|POSIX|en_US)(\\..*)?")) {
+            throw input.invalid();
+        }
+        return input.value();
+    }
+
+    private static String isolation(Input input) {
+        return switch (input.folded()) {
+            case "read committed", "read uncommitted", "repeatable read" -> input.folded();
+            case "serializable" ->
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "isolation level SERIALIZABLE is not supported yet")
+                            .withHint(
+                                    "Use REPEATABLE READ, with SELECT FOR UPDATE where it matters.");
+            default -> throw input.invalid();
+        };
+    }
+}

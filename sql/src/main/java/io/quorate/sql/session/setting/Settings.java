@@ -1,0 +1,302 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.SystemView.Setting;
+import io.quorate.sql.session.setting.SettingDefinition.Effect;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The values of one session's settings. Every change belongs to the current transaction, explicit or
+/// implicit: a rollback undoes it, and a commit undoes a LOCAL one.
+public final class Settings {
+    /// Settings that last one transaction. Each starts from the setting with the prefix `default_`.
+    public static final List<String> TRANSACTION_MODES =
+            List.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
+
+    private static final Pattern NAME_PART =
+            Pattern.compile("[A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*");
+
+    private final Map<String, SettingDefinition> definitions = new TreeMap<>(SettingCatalog.ALL);
+    private final Consumer<Notice> notices;
+
+    // Keyed by lower-case name. Their order has no effect.
+    private final Map<String, String> startValues = new HashMap<>();
+    private final Map<String, String> values = new HashMap<>();
+
+    /// The values to restore when the transaction ends in either way.
+    private final Map<String, String> onRollback = new LinkedHashMap<>();
+
+    private final Map<String, String> onCommit = new LinkedHashMap<>();
+
+    private long version;
+
+    // Caches; null after a change.
+    private @Nullable Map<String, String> reported;
+    private @Nullable StatementSettings forStatements;
+
+    /// How far the transaction has come, which decides whether its modes may still change.
+    public enum Phase {
+        BEFORE_FIRST_QUERY,
+        AFTER_FIRST_QUERY
+    }
+
+    /// A transaction's changes up to a savepoint, or up to a statement that may be retried.
+    public record Mark(Map<String, String> values, Map<String, String> onCommit) {
+        private static final Mark UNCHANGED = new Mark(Map.of(), Map.of());
+    }
+
+    /// @param readOnly further read-only settings, whose values depend on the session or the node
+    public Settings(Map<String, String> readOnly, Consumer<Notice> notices) {
+        this.notices = notices;
+        readOnly.forEach((name, value) ->
+                definitions.put(
+                        name,
+                        new SettingDefinition(
+                                name, value, Effect.READ_ONLY, ValueRule.Input::value)));
+        definitions.forEach((key, definition) -> values.put(key, definition.defaultValue()));
+    }
+
+    /// Applies a start-up parameter. RESET returns to its value.
+    public void start(String name, String value) {
+        SettingDefinition definition = define(name);
+        if (definition.effect() == Effect.READ_ONLY) {
+            warn(ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
+            return;
+        }
+        String key = key(name);
+        String accepted = accept(definition, value);
+        if (TRANSACTION_MODES.contains(key)) {
+            warn(
+                    ErrorCode.NO_ACTIVE_SQL_TRANSACTION,
+                    "\"%s\" has no effect at start-up; use \"default_%s\"".formatted(key, key));
+            return;
+        }
+        startValues.put(key, accepted);
+        change(key, accepted);
+        resetTransactionModes();
+    }
+
+    /// The value as SHOW prints it; null where there is no such setting.
+    public @Nullable String get(String name) {
+        return values.get(key(name));
+    }
+
+    /// As [#get], but throws UNDEFINED_OBJECT.
+    public String require(String name) {
+        String value = get(name);
+        if (value == null) {
+            throw unknown(name);
+        }
+        return value;
+    }
+
+    /// The name in the letter case that SHOW prints.
+    public String displayName(String name) {
+        SettingDefinition definition = definitions.get(key(name));
+        return definition == null ? name : definition.name();
+    }
+
+    /// @param value null to reset the setting
+    /// @param local whether the change ends with the transaction
+    public void set(String name, @Nullable String value, boolean local, Phase phase) {
+        SettingDefinition definition = define(name);
+        if (definition.effect() == Effect.READ_ONLY) {
+            if (value != null) {
+                throw new QuorateException(
+                        ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
+            }
+            warn(ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
+            return;
+        }
+        String key = key(name);
+        String accepted = value == null ? resetValue(key) : accept(definition, value);
+        if (phase == Phase.AFTER_FIRST_QUERY && !accepted.equals(values.get(key))) {
+            checkLateChange(key, accepted);
+        }
+        put(key, accepted, local);
+    }
+
+    /// Resets everything but the modes of the current transaction.
+    public void resetAll() {
+        for (String key : List.copyOf(values.keySet())) {
+            String value = resetValue(key);
+            if (!TRANSACTION_MODES.contains(key)
+                    && (!value.equals(values.get(key)) || onCommit.containsKey(key))) {
+                put(key, value, false);
+            }
+        }
+    }
+
+    public void endTransaction(boolean committed) {
+        if (!onRollback.isEmpty()) {
+            (committed ? onCommit : onRollback).forEach(this::change);
+            onRollback.clear();
+            onCommit.clear();
+            resetTransactionModes();
+        }
+    }
+
+    public Mark mark() {
+        if (onRollback.isEmpty()) {
+            return Mark.UNCHANGED;
+        }
+        Map<String, String> changed = new HashMap<>();
+        onRollback.keySet().forEach(key -> changed.put(key, require(key)));
+        return new Mark(changed, new HashMap<>(onCommit));
+    }
+
+    public void rollbackTo(Mark mark) {
+        onRollback.forEach((key, before) -> change(key, mark.values().getOrDefault(key, before)));
+        onCommit.clear();
+        onCommit.putAll(mark.onCommit());
+    }
+
+    public StatementSettings forStatements() {
+        if (forStatements == null) {
+            forStatements = StatementSettings.of(this::require);
+        }
+        return forStatements;
+    }
+
+    /// Whether `client_min_messages` lets a notice through. INFO always passes.
+    public boolean admits(Notice notice) {
+        List<String> levels = SettingCatalog.MESSAGE_LEVELS;
+        String level = key(notice.severity());
+        return level.equals("info")
+                || levels.indexOf(level) >= levels.indexOf(require("client_min_messages"));
+    }
+
+    /// The settings that are sent to the client. The same map until something changes.
+    public Map<String, String> reported() {
+        if (reported == null) {
+            Map<String, String> now = new LinkedHashMap<>();
+            SettingCatalog.REPORTED.forEach(name -> now.put(name, require(name)));
+            reported = Collections.unmodifiableMap(now);
+        }
+        return reported;
+    }
+
+    /// The rows of SHOW ALL and `pg_settings`, sorted by name.
+    public List<Setting> listed() {
+        List<Setting> listed = new ArrayList<>();
+        definitions.forEach((key, each) ->
+                listed.add(
+                        new Setting(
+                                each.name(),
+                                require(key),
+                                each.defaultValue(),
+                                resetValue(key),
+                                each.description(),
+                                each.effect() != Effect.READ_ONLY)));
+        return listed;
+    }
+
+    /// Grows with every change, so that derived values can be cached.
+    long version() {
+        return version;
+    }
+
+    private SettingDefinition define(String name) {
+        SettingDefinition definition = definitions.get(key(name));
+        if (definition != null) {
+            return definition;
+        }
+        if (name.indexOf('.') <= 0) {
+            throw unknown(name);
+        }
+        if (!Arrays.stream(name.split("\\.", -1)).allMatch(NAME_PART.asMatchPredicate())) {
+            warn(
+                    ErrorCode.INVALID_NAME,
+                    "configuration parameter name \"" + name + "\" is not valid in PostgreSQL");
+        }
+        // As in PostgreSQL, a custom setting stays defined after a rollback.
+        values.putIfAbsent(key(name), "");
+        return new SettingDefinition(name, "", Effect.APPLIED, ValueRule.Input::value);
+    }
+
+    private String accept(SettingDefinition definition, String value) {
+        String name = definition.name();
+        Consumer<String> warnings = message -> warn(ErrorCode.INVALID_PARAMETER_VALUE, message);
+        String accepted =
+                definition.rule().accept(new ValueRule.Input(name, value, require(name), warnings));
+        if (definition.ignores(accepted)) {
+            notices.accept(
+                    new Notice("NOTICE", "01000", "\"" + name + "\" has no effect", null, null));
+        }
+        return accepted;
+    }
+
+    /// The first query fixes a transaction's isolation level, its lock mode and whether it may write.
+    private void checkLateChange(String key, String value) {
+        ErrorCode code = ErrorCode.ACTIVE_SQL_TRANSACTION;
+        if (key.equals("transaction_isolation")) {
+            throw new QuorateException(
+                    code, "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+        }
+        if (key.equals("transaction_read_only") && value.equals("off")) {
+            throw new QuorateException(
+                    code, "transaction read-write mode must be set before any query");
+        }
+        if (key.equals("transaction_mode")) {
+            warn(code, "\"transaction_mode\" has no effect on a transaction that has run a query");
+        }
+    }
+
+    private String resetValue(String key) {
+        SettingDefinition definition = definitions.get(key);
+        return startValues.getOrDefault(key, definition == null ? "" : definition.defaultValue());
+    }
+
+    private void resetTransactionModes() {
+        TRANSACTION_MODES.forEach(mode -> change(mode, require("default_" + mode)));
+    }
+
+    private void put(String key, String value, boolean local) {
+        String before = require(key);
+        onRollback.putIfAbsent(key, before);
+        if (local) {
+            onCommit.putIfAbsent(key, before);
+        } else {
+            onCommit.remove(key);
+        }
+        change(key, value);
+    }
+
+    private void change(String key, String value) {
+        if (!value.equals(values.put(key, value))) {
+            version++;
+            forStatements = null;
+            reported = null;
+        }
+    }
+
+    private void warn(ErrorCode code, String message) {
+        notices.accept(new Notice("WARNING", code.sqlState(), message, null, null));
+    }
+
+    private static String cannotChange(SettingDefinition definition) {
+        return "parameter \"" + definition.name() + "\" cannot be changed";
+    }
+
+    private static QuorateException unknown(String name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_OBJECT,
+                "unrecognized configuration parameter \"" + name + "\"");
+    }
+
+    private static String key(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+}

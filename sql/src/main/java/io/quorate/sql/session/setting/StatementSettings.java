@@ -1,0 +1,44 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import java.util.function.UnaryOperator;
+
+/// The parsed values of the settings that every statement reads. A timeout of 0 means none.
+public record StatementSettings(
+        String applicationName,
+        long timeoutMillis,
+        long lockTimeoutMillis,
+        long idleSessionMillis,
+        long idleTransactionMillis,
+        long workBytes,
+        String planCacheMode,
+        LockMode lockMode,
+        Isolation isolation,
+        boolean isReadOnly) {
+    /// About 30 years, so that a deadline in nanoseconds cannot overflow.
+    private static final long TIMEOUT_MILLIS_MAX = 1_000_000_000_000L;
+
+    /// @param value looks up a setting by name
+    static StatementSettings of(UnaryOperator<String> value) {
+        return new StatementSettings(
+                value.apply("application_name"),
+                millis(value.apply("statement_timeout")),
+                millis(value.apply("lock_timeout")),
+                millis(value.apply("idle_session_timeout")),
+                millis(value.apply("idle_in_transaction_session_timeout")),
+                SettingCatalog.WORK_MEMORY.amount(value.apply("work_mem")) * 1024,
+                value.apply("plan_cache_mode"),
+                value.apply("transaction_mode").equals("optimistic")
+                        ? LockMode.OPTIMISTIC
+                        : LockMode.PESSIMISTIC,
+                value.apply("transaction_isolation").equals("repeatable read")
+                        ? Isolation.REPEATABLE_READ
+                        : Isolation.READ_COMMITTED,
+                value.apply("transaction_read_only").equals("on"));
+    }
+
+    private static long millis(String timeout) {
+        return Math.min(SettingCatalog.TIMEOUT.amount(timeout), TIMEOUT_MILLIS_MAX);
+    }
+}

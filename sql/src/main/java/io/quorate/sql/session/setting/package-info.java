@@ -1,0 +1,6 @@
+/// Session settings: which ones exist, the values they accept, and how changes follow transactions.
+/// A setting either takes effect or raises a notice that it has none (docs/settings.md).
+@NullMarked
+package io.quorate.sql.session.setting;
+
+import org.jspecify.annotations.NullMarked;
