@@ -12,7 +12,9 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
@@ -34,6 +36,9 @@ final class RegionAdmin {
 
     private static final long PAUSE_NANOS = 20_000_000L;
 
+    private static final int RANDOM_KEYS_MAX = 1_000;
+    private static final int SPLIT_TRIES = 5;
+
     private final Env env;
     private final RegionClient client;
     private final ClusterMeta meta;
@@ -52,6 +57,24 @@ final class RegionAdmin {
         splitAt(Keys.ofIndex(table, table.primary()).start());
         for (Compound.Row key : keys) {
             splitAt(keyOf(table, key, session));
+        }
+    }
+
+    /// Splits the rows and each secondary index at [SplitPoints].
+    void splitAtRandom(TableDescriptor table, AlterAction.SplitAtRandom split, DdlSession session) {
+        if (split.count() < 1 || split.count() > RANDOM_KEYS_MAX) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "SPLIT AT RANDOM takes between 1 and " + RANDOM_KEYS_MAX + " keys")
+                    .withPosition(split.position());
+        }
+        Integer seed = split.seed();
+        SplitPoints points =
+                new SplitPoints(
+                        session.changes().transaction(),
+                        seed == null ? env.random().nextLong() : seed);
+        for (IndexDescriptor index : table.indexes()) {
+            points.choose(Keys.ofIndex(table, index), split.count()).forEach(this::splitAt);
         }
     }
 
@@ -112,19 +135,20 @@ final class RegionAdmin {
         return regions.values();
     }
 
+    /// A refused split corrects the cached borders: another node may have split at this key already.
     private void splitAt(ByteSlice key) {
-        for (RegionDescriptor region : client.regionsOf(new KeyRange(key, key.successor()))) {
-            if (region.range().start().equals(key)) {
+        for (int tries = 1; !client.regionOf(key).range().start().equals(key); tries++) {
+            RegionId id = new RegionId(meta.allocateIds(1));
+            SendResult result =
+                    client.send(
+                            key,
+                            TIMEOUT_NANOS,
+                            header -> new RegionRequest.Split(header, List.of(key), List.of(id)));
+            if (!(result instanceof SendResult.Regroup) || tries == SPLIT_TRIES) {
+                expectAnswer(result);
                 return;
             }
         }
-        RegionId id = new RegionId(meta.allocateIds(1));
-        SendResult result =
-                client.send(
-                        key,
-                        TIMEOUT_NANOS,
-                        header -> new RegionRequest.Split(header, List.of(key), List.of(id)));
-        expectAnswer(result);
     }
 
     private void ask(Move move) {

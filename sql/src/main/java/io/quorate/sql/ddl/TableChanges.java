@@ -118,6 +118,7 @@ final class TableChanges {
                     throw Check.unreachable("a renaming is none of a table alone");
             case AlterAction.SetSchema set -> Namespaces.move(table, set.schema(), session);
             case AlterAction.SplitAt split -> regions.split(table, split.keys(), session);
+            case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> regions.scatter(table, session);
             case AlterAction.TransferLeader transfer ->
                     regions.transfer(table, transfer.key(), (int) transfer.node(), session);

@@ -88,6 +88,11 @@ final class AlterActions {
     private @Nullable AlterAction placement(int position) {
         if (tokens.acceptWord("split")) {
             tokens.expect("at");
+            if (tokens.acceptWord("random")) {
+                int count = tokens.integer();
+                Integer seed = tokens.acceptWord("seed") ? tokens.signedInteger() : null;
+                return new AlterAction.SplitAtRandom(count, seed, position);
+            }
             return new AlterAction.SplitAt(grammar.names.commaList(this::key), position);
         }
         if (tokens.acceptWord("scatter")) {

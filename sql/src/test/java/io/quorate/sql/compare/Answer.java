@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// What a database says to one statement.
-sealed interface Answer {
+public sealed interface Answer {
     /// @param types the OID of each column's type
     /// @param rows the values as text, parted by `|`
     record Rows(List<Integer> types, List<String> rows) implements Answer {
         /// The same rows in an order of their own.
-        Rows sorted() {
+        public Rows sorted() {
             return new Rows(types, rows.stream().sorted().toList());
         }
 
@@ -24,7 +24,7 @@ sealed interface Answer {
 
     record Failure(String sqlState, String message) implements Answer {
         /// The first two digits say what kind of mistake it is.
-        String errorClass() {
+        public String errorClass() {
             return sqlState.substring(0, 2);
         }
 

@@ -4,28 +4,28 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /// The choices of one generated statement: a seed and a number give the same ones again.
-final class Chance {
+public final class Chance {
     private final SplittableRandom random;
 
-    Chance(long seed, long number) {
+    public Chance(long seed, long number) {
         random = new SplittableRandom(seed * 1_000_000_007L + number);
     }
 
     /// True so many times out of a hundred.
-    boolean in100(int times) {
+    public boolean in100(int times) {
         return random.nextInt(100) < times;
     }
 
     /// From 0 to below `bound`.
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
-    <T> T oneOf(List<T> choices) {
+    public <T> T oneOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    String oneOf(String... choices) {
+    public String oneOf(String... choices) {
         return choices[random.nextInt(choices.length)];
     }
 }

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Says how two answers to one statement differ.
-enum Judge {
+public enum Judge {
     /// Every character counts, save the order of rows.
     EXACT,
     /// Of equal numbers any may stand for all, as 1.0 for 1.00 after DISTINCT.
@@ -18,7 +18,7 @@ enum Judge {
     private static final double LAST_DIGIT = 1e-15;
 
     /// In a word or two; null where they do not.
-    @Nullable String difference(Answer expected, Answer actual) {
+    public @Nullable String difference(Answer expected, Answer actual) {
         return switch (expected) {
             case Answer.Failure right ->
                     switch (actual) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /// A PostgreSQL 15 of its own, over an empty database in a folder that goes with it. It listens on a
 /// socket in that folder, so no port is taken.
-final class PostgresServer implements AutoCloseable {
+public final class PostgresServer implements AutoCloseable {
     private static final Path PROGRAMS =
             Path.of(System.getProperty("quorate.postgres", "/usr/lib/postgresql/15/bin"));
 
@@ -26,7 +26,7 @@ final class PostgresServer implements AutoCloseable {
     }
 
     /// Empty, and said so, where there is no PostgreSQL 15.
-    static Optional<PostgresServer> start() throws IOException, InterruptedException {
+    public static Optional<PostgresServer> start() throws IOException, InterruptedException {
         if (!Files.isExecutable(PROGRAMS.resolve("initdb"))) {
             System.err.println(
                     "SKIPPED: nothing is compared with PostgreSQL, for there is none in "
@@ -74,7 +74,7 @@ final class PostgresServer implements AutoCloseable {
         return Optional.of(server);
     }
 
-    PostgresConnection connect() throws IOException {
+    public PostgresConnection connect() throws IOException {
         return new PostgresConnection(folder.resolve(".s.PGSQL.5432"));
     }
 

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Generates one query over the [SampleTables] that has one right answer: whatever depends on an order
 /// has an order without ties, and nothing that is computed can fail.
-final class Queries {
+public final class Queries {
     /// @param judge of the answers
-    record Query(String sql, Judge judge) {}
+    public record Query(String sql, Judge judge) {}
 
     /// A condition over the rows of a FROM clause.
     record Filtered(String from, String condition) {}
@@ -31,7 +31,7 @@ final class Queries {
                         (scope, kind) -> subquery(scope, List.of(kind), false));
     }
 
-    static Query query(long seed, long number) {
+    public static Query query(long seed, long number) {
         return new Queries(new Chance(seed, number)).whole();
     }
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A few small tables with NULLs and duplicates, with keys and indexes and without.
-final class SampleTables {
+public final class SampleTables {
     record Column(String name, Kind kind) {}
 
     record Table(String name, List<Column> columns) {}
@@ -40,7 +40,7 @@ final class SampleTables {
     private SampleTables() {}
 
     /// Everything that makes the tables and fills them.
-    static List<String> statements(long seed) {
+    public static List<String> statements(long seed) {
         List<String> statements = new ArrayList<>(DEFINITIONS);
         Chance chance = new Chance(seed, -1);
         for (int i = 0; i < 14; i++) {

@@ -16,12 +16,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Runs files over several connections at once. Each connection works in a schema of its own, which is
 /// made anew, so that files that create the same tables do not meet.
 final class SltCampaign {
     private final String url;
     private final int failuresKept;
+    private final @Nullable Long splitSeed;
     private final SltJournal journal;
     private final PrintWriter out;
     private final SltSummary summary;
@@ -32,12 +34,14 @@ final class SltCampaign {
     SltCampaign(
             String url,
             int failuresKept,
+            @Nullable Long splitSeed,
             SltJournal journal,
             SltSummary summary,
             List<SltSource.Script> scripts,
             PrintWriter out) {
         this.url = url;
         this.failuresKept = failuresKept;
+        this.splitSeed = splitSeed;
         this.journal = journal;
         this.summary = summary;
         this.out = out;
@@ -82,7 +86,7 @@ final class SltCampaign {
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE SCHEMA " + schema);
             statement.execute("SET search_path = " + schema);
-            SltRunner runner = new SltRunner(connection, failuresKept);
+            SltRunner runner = new SltRunner(connection, failuresKept, splitSeed);
             for (SltSource.Script script = open.poll(); script != null; script = open.poll()) {
                 long start = System.nanoTime();
                 SltReport report;

@@ -58,6 +58,14 @@ public final class SltCommand implements Callable<Integer> {
             description = "Notes results there, and leaves out files it has results of.")
     private @Nullable Path journalFile;
 
+    @Option(
+            names = "--split",
+            paramLabel = "SEED",
+            description =
+                    "Splits tables and indexes at random keys, moves their leaders, and ends each"
+                            + " file with ADMIN CHECK TABLE.")
+    private @Nullable Long splitSeed;
+
     @Parameters(
             arity = "1..*",
             paramLabel = "FILE",
@@ -87,7 +95,14 @@ public final class SltCommand implements Callable<Integer> {
                     summary.add(script.folder(), result);
                 }
             }
-            new SltCampaign(SltUrl.toJdbc(url), failuresShown, journal, summary, open, out)
+            new SltCampaign(
+                            SltUrl.toJdbc(url),
+                            failuresShown,
+                            splitSeed,
+                            journal,
+                            summary,
+                            open,
+                            out)
                     .run(connections);
         }
         summary.print(out);

@@ -32,9 +32,16 @@ public final class SltRunner {
 
     private final Connection connection;
     private final int failuresKept;
+    private final @Nullable Long splitSeed;
 
     /// Owns nothing: the connection stays open.
     public SltRunner(Connection connection, int failuresKept) {
+        this(connection, failuresKept, null);
+    }
+
+    /// @param splitSeed if set, all tables of the current schema are split at random and checked
+    public SltRunner(Connection connection, int failuresKept, @Nullable Long splitSeed) {
+        this.splitSeed = splitSeed;
         this.connection = connection;
         this.failuresKept = failuresKept;
     }
@@ -69,7 +76,13 @@ public final class SltRunner {
         }
 
         void all(Statement statement) throws IOException, SQLException {
+            SltSplits splits = splitSeed == null ? null : new SltSplits(splitSeed);
+            int lastLine = 0;
             for (SltRecord record = reader.next(); record != null; record = reader.next()) {
+                lastLine = record.line();
+                if (splits != null && record instanceof SltRecord.Query) {
+                    splits.beforeQuery(statement);
+                }
                 long start = System.nanoTime();
                 String failure =
                         switch (record) {
@@ -80,6 +93,12 @@ public final class SltRunner {
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
                 if (millis >= SLOW_MILLIS) {
                     slow.add(new SltReport.Slow(record.line(), record.sql(), millis));
+                }
+            }
+            if (splits != null) {
+                for (String sql : splits.checks(statement)) {
+                    SltRecord.Statement check = new SltRecord.Statement(true, sql, lastLine);
+                    count(check, execute(statement, check));
                 }
             }
         }

@@ -109,6 +109,9 @@ public sealed interface AlterAction extends Node {
         }
     }
 
+    /// `SPLIT AT RANDOM n [SEED s]`: Quorate's own; the table and each index are split at n sampled keys.
+    record SplitAtRandom(int count, @Nullable Integer seed, int position) implements AlterAction {}
+
     /// `SCATTER`: Quorate's own; the leaders of the table's regions are spread over the nodes.
     record Scatter(int position) implements AlterAction {}
 

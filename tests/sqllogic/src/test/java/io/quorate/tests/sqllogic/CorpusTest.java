@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.cli.slt.SltReport;
+import io.quorate.server.cli.slt.SltRunner;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -135,6 +139,53 @@ class CorpusTest {
         assertThat(second.toString())
                 .doesNotContain("[1/")
                 .contains("total: 12 passed, 0 failed, 0 skipped in 4 files");
+    }
+
+    @Test
+    void randomSplitsKeepTheAnswers() throws IOException, SQLException {
+        String script =
+                """
+                statement ok
+                CREATE TABLE heap AS SELECT n, n % 7 AS m FROM generate_series(1, 100) n
+
+                statement ok
+                CREATE INDEX ON heap (m)
+
+                query II nosort
+                SELECT sum(n), (SELECT count(*) FROM heap WHERE m = 3) FROM heap
+                ----
+                5050
+                14
+
+                statement error
+                ALTER TABLE heap SPLIT AT RANDOM 0
+                """;
+        try (Connection connection = connect()) {
+            for (long seed = 0; seed < 3; seed++) {
+                SltReport report =
+                        new SltRunner(connection, 5, seed).run("split", new StringReader(script));
+                assertThat(report.failures()).isEmpty();
+                assertThat(report.passed()).as("the records and ADMIN CHECK TABLE").isEqualTo(5);
+            }
+        }
+    }
+
+    @Test
+    void aTableWithoutAKeyIsSplitAtRandom() throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE keyless AS SELECT generate_series(1, 100) AS n");
+            statement.execute("ALTER TABLE keyless SPLIT AT RANDOM 3 SEED 1");
+            StringBuilder plan = new StringBuilder();
+            try (ResultSet rows =
+                    statement.executeQuery("EXPLAIN ANALYZE SELECT sum(n) FROM keyless")) {
+                while (rows.next()) {
+                    plan.append(rows.getString(1));
+                }
+            }
+            statement.execute("DROP TABLE keyless");
+            assertThat(plan).containsPattern("Regions: [4-9] ");
+        }
     }
 
     private static Connection connect() throws SQLException {
