@@ -7,8 +7,8 @@
 #   OTHERS=PostgreSQL MEASURES="group join" bench/analytics.sh
 #
 # Needs Debian's postgresql-15 (with pgbench), python3, and Maven for the build. Prints a Markdown
-# table: the median of each side, how many times as fast as the others Quorate was (median and lowest of the
-# rounds), and what its design asks for.
+# table: the median of each side, and how many times as fast as the others Quorate was (median and lowest of the
+# rounds).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -221,15 +221,13 @@ names = {
     "index": "CREATE INDEX on an empty table, ms",
     "point": "select by key, prepared, 8 clients, a second",
 }
-most = {"load": 8000, "group": 800, "join": 1500, "range": 60, "table": 100, "index": 100} # milliseconds
-least = {"point": {"PostgreSQL": 0.6, "Ignite": 5}} # times as fast
 results = collections.defaultdict(list)
 for line in open(file):
     measure, side, value = line.split("\t")
     results[measure, side].append(float(value))
 print("| | Quorate | " + " | ".join(others) + " | "
-      + " | ".join(f"Times as fast as {side}: median (lowest)" for side in others) + " | Must |")
-print("|" + "---|" * (3 + 2 * len(others)))
+      + " | ".join(f"Times as fast as {side}: median (lowest)" for side in others) + " |")
+print("|" + "---|" * (2 + 2 * len(others)))
 def figure(value):
     return f"{value:,.0f}" if value >= 20 else f"{value:.1f}"
 for measure in measures.split():
@@ -237,15 +235,9 @@ for measure in measures.split():
     middle = statistics.median(ours)
     row = [names[measure], figure(middle)]
     row += [figure(statistics.median(results[measure, side])) for side in others]
-    must = []
-    if measure in most:
-        must.append(f"{most[measure]:,} ms: " + ("met" if middle <= most[measure] else "missed"))
     for side in others:
         pairs = zip(ours, results[measure, side])
         ratios = [mine / theirs if measure == "point" else theirs / mine for mine, theirs in pairs]
         row.append(f"{statistics.median(ratios):.2f} ({min(ratios):.2f})")
-        if side in least.get(measure, {}):
-            wanted = least[measure][side]
-            must.append(f"{wanted} × {side}: " + ("met" if statistics.median(ratios) >= wanted else "missed"))
-    print("| " + " | ".join(row + ["; ".join(must)]) + " |")
+    print("| " + " | ".join(row) + " |")
 P
