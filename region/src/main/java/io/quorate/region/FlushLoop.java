@@ -68,16 +68,23 @@ final class FlushLoop implements ReplicaContext.Written {
             boolean old = env.clock().nanos() - flushedAt >= options.flushIntervalNanos();
             if (wanted || bytes >= options.flushBytes() || (bytes > 0 && old)) {
                 wanted = false;
-                engine.flush();
-                unflushedBytes.addAndGet(-bytes);
-                flushes.increment();
-                flushedAt = env.clock().nanos();
-                afterFlush.run();
+                if (env.tasks().attempt("region-flush", () -> flush(bytes))) {
+                    flushedAt = env.clock().nanos();
+                } else {
+                    wanted = true;
+                }
             }
             quietLooks = bytes == 0 ? quietLooks + 1 : 0;
             if (quietLooks == QUIET_LOOKS) {
-                engine.tidy();
+                env.tasks().attempt("region-compact", engine::tidy);
             }
         }
+    }
+
+    private void flush(long bytes) {
+        engine.flush();
+        unflushedBytes.addAndGet(-bytes);
+        flushes.increment();
+        afterFlush.run();
     }
 }

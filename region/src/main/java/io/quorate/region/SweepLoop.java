@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Sweeps the regions of a store, one after the other.
 final class SweepLoop implements ReplicaContext.Sweeps {
     private static final long IDLE_NANOS = 3_600_000_000_000L;
+    private static final long RETRY_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final Function<RegionId, @Nullable RegionReplica> replicas;
@@ -52,17 +53,20 @@ final class SweepLoop implements ReplicaContext.Sweeps {
 
     private void run() {
         List<Optional<RegionId>> asked = new ArrayList<>();
+        TreeSet<RegionId> pending = new TreeSet<>();
         while (!stopped) {
             asked.clear();
-            wanted.drain(env, asked, Integer.MAX_VALUE, IDLE_NANOS);
-            TreeSet<RegionId> regions = new TreeSet<>();
-            asked.forEach(region -> region.ifPresent(regions::add));
-            for (RegionId region : regions) {
-                RegionReplica replica = replicas.apply(region);
-                if (replica != null) {
-                    replica.sweep(() -> stopped);
-                }
-            }
+            wanted.drain(
+                    env, asked, Integer.MAX_VALUE, pending.isEmpty() ? IDLE_NANOS : RETRY_NANOS);
+            asked.forEach(region -> region.ifPresent(pending::add));
+            pending.removeIf(region -> env.tasks().attempt("region-sweep", () -> sweep(region)));
+        }
+    }
+
+    private void sweep(RegionId region) {
+        RegionReplica replica = replicas.apply(region);
+        if (replica != null) {
+            replica.sweep(() -> stopped);
         }
     }
 }

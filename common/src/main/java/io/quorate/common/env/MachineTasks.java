@@ -1,6 +1,8 @@
 package io.quorate.common.env;
 
 import io.quorate.common.check.InvariantBroken;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -13,6 +15,11 @@ public final class MachineTasks implements Tasks {
 
     /// Ten years.
     private static final long FOREVER_NANOS = 10L * 365 * 24 * 3600 * 1_000_000_000;
+
+    private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
+
+    /// When each loop's failure was last logged: a lasting failure repeats every round.
+    private final Map<String, Long> loggedNanos = new ConcurrentHashMap<>();
 
     private final LongWaits longWaits = new LongWaits();
     private final Turns turns;
@@ -32,6 +39,24 @@ public final class MachineTasks implements Tasks {
     @Override
     public Task startLoop(String name, Runnable body) {
         return new JvmTask(Thread.ofPlatform().daemon().name(name).start(() -> run(name, body)));
+    }
+
+    @Override
+    public boolean attempt(String name, Runnable round) {
+        try {
+            round.run();
+            return true;
+        } catch (InvariantBroken broken) {
+            throw broken;
+        } catch (RuntimeException | Error failure) {
+            long now = System.nanoTime();
+            Long last = loggedNanos.get(name);
+            if (last == null || now - last >= LOG_INTERVAL_NANOS) {
+                loggedNanos.put(name, now);
+                log.error("background work failed name={}", name, failure);
+            }
+            return false;
+        }
     }
 
     @Override

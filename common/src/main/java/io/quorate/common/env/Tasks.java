@@ -15,6 +15,13 @@ public interface Tasks {
     /// Starts a platform thread for a loop that lives as long as its owner.
     Task startLoop(String name, Runnable body);
 
+    /// Runs one round of a background loop on the calling thread, and returns whether it succeeded. In production a
+    /// failure other than a broken invariant is logged, so that the loop goes on. A simulation lets it fail the run.
+    default boolean attempt(String name, Runnable round) {
+        round.run();
+        return true;
+    }
+
     /// Parks the calling thread until it is unparked or `nanos` have passed; may return early for no
     /// reason, as `LockSupport.parkNanos`.
     void parkNanos(long nanos);

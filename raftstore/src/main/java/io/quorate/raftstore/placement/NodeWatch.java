@@ -55,7 +55,16 @@ final class NodeWatch {
         others.forEach((node, other) -> {
             if (!other.isAsked) {
                 other.isAsked = true;
-                env.tasks().start("greet-" + node, () -> ask(node, other));
+                env.tasks()
+                        .start(
+                                "greet-" + node,
+                                () -> {
+                                    try {
+                                        ask(node, other);
+                                    } finally {
+                                        other.isAsked = false;
+                                    }
+                                });
             }
         });
     }
@@ -80,7 +89,6 @@ final class NodeWatch {
             other.silentMillis = silentBefore + config.lookMillis();
             other.answersInRow = 0;
         }
-        other.isAsked = false;
     }
 
     Roster roster() {

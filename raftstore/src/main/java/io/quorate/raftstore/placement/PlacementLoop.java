@@ -76,8 +76,8 @@ public final class PlacementLoop {
 
     private void run() {
         while (stopped.await(env, config.lookMillis() * NANOS_PER_MILLI) == null) {
-            look();
-            watch.ask();
+            env.tasks().attempt("placement", this::look);
+            env.tasks().attempt("node-watch", watch::ask);
         }
     }
 

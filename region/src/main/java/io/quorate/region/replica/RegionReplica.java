@@ -333,18 +333,24 @@ public final class RegionReplica {
     private void sync(Leadership.Reign reign) {
         Env env = context.env();
         while (leadership.isCurrent(reign)) {
-            try {
-                guard.read(context.oracle().next());
-                reign.markSynced();
+            env.tasks().attempt("region-sync", () -> trySync(reign));
+            if (reign.isSynced()) {
                 return;
-            } catch (QuorateException e) {
-                log.info(
-                        "waiting for the oracle region={} term={} why={}",
-                        machine.descriptor().id(),
-                        reign.term(),
-                        e.message());
-                env.tasks().sleepNanos(ORACLE_RETRY_NANOS);
             }
+            env.tasks().sleepNanos(ORACLE_RETRY_NANOS);
+        }
+    }
+
+    private void trySync(Leadership.Reign reign) {
+        try {
+            guard.read(context.oracle().next());
+            reign.markSynced();
+        } catch (QuorateException e) {
+            log.info(
+                    "waiting for the oracle region={} term={} why={}",
+                    machine.descriptor().id(),
+                    reign.term(),
+                    e.message());
         }
     }
 

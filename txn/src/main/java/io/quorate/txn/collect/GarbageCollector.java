@@ -89,14 +89,18 @@ public final class GarbageCollector implements GarbageCollection {
 
     private void run() {
         while (stopped.await(env, config.intervalNanos()) == null) {
-            if (!env.node().equals(leader.node())) {
-                continue;
-            }
-            try {
-                collect();
-            } catch (QuorateException e) {
-                log.info("garbage is collected later why={}", e.message());
-            }
+            env.tasks().attempt("collect-garbage", this::collectIfLeader);
+        }
+    }
+
+    private void collectIfLeader() {
+        if (!env.node().equals(leader.node())) {
+            return;
+        }
+        try {
+            collect();
+        } catch (QuorateException e) {
+            log.info("garbage is collected later why={}", e.message());
         }
     }
 

@@ -1,0 +1,63 @@
+package io.quorate.region;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.MachineEnv;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.testing.MemoryEngine;
+import io.quorate.region.testing.MemoryStorage;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/// With the machine's threads: a simulation lets any exception fail the run.
+class BackgroundLoopsTest {
+    private static final long TIMEOUT_NANOS = 20_000_000_000L;
+    private final AtomicBoolean failed = new AtomicBoolean();
+    private final Promise<String> outcome = new Promise<>();
+    private final Env env =
+            MachineEnv.of(
+                    new NodeId(1),
+                    Path.of("unused"),
+                    null,
+                    (_, reason, _) -> outcome.complete(reason));
+
+    @Test
+    void aFailedFlushIsRetried() {
+        FlushLoop loop =
+                new FlushLoop(
+                        env,
+                        new MemoryEngine(new MemoryStorage()),
+                        RegionStoreOptions.of(1),
+                        this::failOnce);
+        loop.flushSoon();
+        loop.start();
+        assertThat(outcome.await(env, TIMEOUT_NANOS)).isEqualTo("retried");
+        loop.stop();
+    }
+
+    @Test
+    void aFailedSweepIsRetried() {
+        SweepLoop loop =
+                new SweepLoop(
+                        env,
+                        _ -> {
+                            failOnce();
+                            return null;
+                        });
+        loop.wanted(new RegionId(2));
+        loop.start();
+        assertThat(outcome.await(env, TIMEOUT_NANOS)).isEqualTo("retried");
+        loop.stop();
+    }
+
+    private void failOnce() {
+        if (!failed.getAndSet(true)) {
+            throw new IllegalStateException("injected");
+        }
+        outcome.complete("retried");
+    }
+}
