@@ -9,6 +9,12 @@ public interface Network {
     /// How long a cancelled call is still waited for: else what is sent to undo it may overtake it.
     long LAST_WORD_NANOS = 10_000_000L;
 
+    /// The largest encoded request, reply or message between processes: 64 MiB less room for a frame header.
+    int PAYLOAD_BYTES_MAX = (64 << 20) - 1024;
+
+    /// The `why` of a call whose request or reply exceeds [#PAYLOAD_BYTES_MAX]. A retry will not help.
+    String OVERSIZED = "a message between nodes exceeds the limit of 64 MiB";
+
     /// A kind of call: a request from any node, answered by a handler that may block.
     record Service<Q, R>(String name, Codec<Q> requests, Codec<R> replies) {}
 

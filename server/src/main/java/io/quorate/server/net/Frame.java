@@ -11,8 +11,13 @@ sealed interface Frame {
     int MAGIC = 0x51524e31;
     int BYTES_MAX = 64 << 20;
 
-    /// The first frame in each direction.
-    record Hello(long clusterId, int node) implements Frame {}
+    /// A call id that no call has. Heartbeats use it.
+    long NO_CALL = 0;
+
+    /// The first frame of a connection.
+    ///
+    /// @param target the node that the sender means to reach; 0 if it does not say
+    record Hello(long clusterId, int node, int target) implements Frame {}
 
     record Call(long id, String service, ByteSlice request) implements Frame {}
 
@@ -54,6 +59,7 @@ sealed interface Frame {
                 out.putByte(VERSION);
                 out.putLong(hello.clusterId());
                 out.putInt(hello.node());
+                out.putInt(hello.target());
             }
             case Call call -> {
                 out.putByte(1);
@@ -92,7 +98,7 @@ sealed interface Frame {
                 if (version != VERSION) {
                     throw new CorruptBytes("the other node speaks version " + version + ", not 1");
                 }
-                yield new Hello(in.getLong(), in.getInt());
+                yield new Hello(in.getLong(), in.getInt(), in.remaining() > 0 ? in.getInt() : 0);
             }
             case 1 -> new Call(in.getVarLong(), in.getString(), in.getRaw(in.remaining()));
             case 2 -> new Reply(in.getVarLong(), in.getRaw(in.remaining()));

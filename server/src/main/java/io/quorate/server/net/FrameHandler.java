@@ -13,13 +13,15 @@ import org.slf4j.LoggerFactory;
 abstract class FrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger log = LoggerFactory.getLogger(FrameHandler.class);
 
+    private String closeReason = "connection closed";
+
     FrameHandler() {
         super(ByteBuf.class);
     }
 
     abstract void frame(Channel channel, Frame frame);
 
-    abstract void closed();
+    abstract void closed(String reason);
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf buffer) {
@@ -38,11 +40,12 @@ abstract class FrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        closed();
+        closed(closeReason);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        closeReason = String.valueOf(cause.getMessage());
         log.debug("peer connection failed remote={}", context.channel().remoteAddress(), cause);
         context.close();
     }

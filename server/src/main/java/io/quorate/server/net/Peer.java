@@ -1,9 +1,6 @@
 package io.quorate.server.net;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.socket.SocketChannel;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
@@ -14,20 +11,29 @@ import io.quorate.common.env.Promise;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// This node's connection to another, opened when it is needed and again after it broke.
 final class Peer {
+    private static final Logger log = LoggerFactory.getLogger(Peer.class);
+    private static final Link CLOSED = new Link(null, "this node's network is closed", Map.of());
+
     private final NodeId id;
     private final InetSocketAddress address;
-    private final Bootstrap bootstrap;
+    private final Dialer dialer;
     private final Frame.Hello hello;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicLong nextCall = new AtomicLong();
     private @Nullable Promise<Link> link; // guarded by lock
-    private boolean closed; // guarded by lock
+    private volatile boolean closed; // written under lock
+
+    /// Whether an outage was logged and has not ended.
+    private final AtomicBoolean unreachable = new AtomicBoolean();
 
     /// What came of opening a connection: a channel, or why there is none.
     private record Link(
@@ -35,10 +41,10 @@ final class Peer {
             String why,
             Map<Long, Promise<CallResult<ByteSlice>>> open) {}
 
-    Peer(NodeId id, InetSocketAddress address, Bootstrap bootstrap, Frame.Hello hello) {
+    Peer(NodeId id, InetSocketAddress address, Dialer dialer, Frame.Hello hello) {
         this.id = id;
         this.address = address;
-        this.bootstrap = bootstrap;
+        this.dialer = dialer;
         this.hello = hello;
     }
 
@@ -50,6 +56,9 @@ final class Peer {
         Channel channel = connected.channel();
         if (channel == null) {
             return new CallResult.NotSent<>("no connection to " + id + ": " + connected.why());
+        }
+        if (channel.isActive() && !channel.isWritable()) {
+            return new CallResult.NotSent<>("the send queue to " + id + " is full");
         }
         long callId = nextCall.incrementAndGet();
         Promise<CallResult<ByteSlice>> answer = new Promise<>();
@@ -86,6 +95,9 @@ final class Peer {
         lock.lock();
         try {
             closed = true;
+            if (link != null) {
+                link.complete(CLOSED);
+            }
             Link connected = link == null ? null : link.peek();
             Channel channel = connected == null ? null : connected.channel();
             if (channel != null) {
@@ -102,19 +114,13 @@ final class Peer {
         try {
             Promise<Link> now = link;
             if (now == null || isBroken(now)) {
-                now = closed ? nowhere() : open();
+                now = closed ? Promise.completed(CLOSED) : open();
                 link = now;
             }
             return now;
         } finally {
             lock.unlock();
         }
-    }
-
-    private static Promise<Link> nowhere() {
-        Promise<Link> link = new Promise<>();
-        link.complete(new Link(null, "this node's network is closed", Map.of()));
-        return link;
     }
 
     private static boolean isBroken(Promise<Link> promise) {
@@ -129,26 +135,31 @@ final class Peer {
     private Promise<Link> open() {
         Promise<Link> opened = new Promise<>();
         Map<Long, Promise<CallResult<ByteSlice>>> calls = new ConcurrentHashMap<>();
-        bootstrap
-                .clone()
-                .handler(
-                        new ChannelInitializer<SocketChannel>() {
-                            @Override
-                            protected void initChannel(SocketChannel channel) {
-                                channel.pipeline()
-                                        .addLast(TcpNetwork.framing(), new Outgoing(calls));
-                            }
-                        })
-                .connect(address)
-                .addListener((io.netty.channel.ChannelFuture future) -> {
-                    if (future.isSuccess()) {
-                        FrameHandler.send(future.channel(), hello);
-                        opened.complete(new Link(future.channel(), "", calls));
-                    } else {
-                        opened.complete(new Link(null, String.valueOf(future.cause()), calls));
+        dialer.dial(
+                address,
+                new Outgoing(calls),
+                channel -> {
+                    FrameHandler.send(channel, hello);
+                    if (!opened.complete(new Link(channel, "", calls))) {
+                        channel.close();
                     }
+                },
+                why -> {
+                    logOutage(why);
+                    opened.complete(new Link(null, why, calls));
                 });
         return opened;
+    }
+
+    private void logOutage(String why) {
+        if (!closed && unreachable.compareAndSet(false, true)) {
+            log.warn(
+                    "peer unreachable node={} address={}:{} reason=\"{}\"",
+                    id,
+                    address.getHostString(),
+                    address.getPort(),
+                    why);
+        }
     }
 
     /// Takes the replies to this node's calls.
@@ -161,6 +172,9 @@ final class Peer {
 
         @Override
         void frame(Channel channel, Frame frame) {
+            if (unreachable.get() && unreachable.compareAndSet(true, false)) {
+                log.warn("peer reachable node={} address={}", id, channel.remoteAddress());
+            }
             switch (frame) {
                 case Frame.Reply reply ->
                         complete(reply.id(), new CallResult.Answered<>(reply.reply()));
@@ -176,7 +190,8 @@ final class Peer {
         }
 
         @Override
-        void closed() {
+        void closed(String reason) {
+            logOutage(reason);
             calls.values()
                     .forEach(answer ->
                             answer.complete(

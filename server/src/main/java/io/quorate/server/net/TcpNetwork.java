@@ -1,19 +1,16 @@
 package io.quorate.server.net;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.quorate.common.bytes.ByteSlice;
@@ -25,7 +22,9 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,8 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class TcpNetwork implements Network, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TcpNetwork.class);
 
-    /// Bytes that may wait for a peer before messages to it are dropped.
-    private static final int QUEUED_BYTES_MAX = 64 << 20;
+    private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
     private final NodeId node;
     private final long clusterId;
@@ -50,6 +48,10 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private final Map<String, Served<?, ?>> served = new ConcurrentHashMap<>();
     private final Map<String, Listened<?>> listened = new ConcurrentHashMap<>();
     private final Channel listener;
+    private final Dialer dialer;
+
+    /// When a refusal may be logged again: a refused peer retries many times a second. Owned by the event loop.
+    private long nextWarningNanos = System.nanoTime();
 
     /// Connections that others opened. An event loop that ends leaves them open.
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -70,24 +72,27 @@ public final class TcpNetwork implements Network, AutoCloseable {
     }
 
     /// Listens on `address`; `others` are the addresses of the other nodes. Connections of another
-    /// cluster are refused.
+    /// cluster are refused. Throws [java.net.BindException] when the port is taken.
     public TcpNetwork(
             NodeId node,
             long clusterId,
             InetSocketAddress address,
             Map<NodeId, InetSocketAddress> others) {
+        this(node, clusterId, address, others, InetAddress::getByName, Heartbeat.INTERVAL);
+    }
+
+    TcpNetwork(
+            NodeId node,
+            long clusterId,
+            InetSocketAddress address,
+            Map<NodeId, InetSocketAddress> others,
+            Dialer.Resolver resolver,
+            Duration heartbeat) {
         this.node = node;
         this.clusterId = clusterId;
-        Bootstrap bootstrap =
-                new Bootstrap()
-                        .group(loops)
-                        .channel(NioSocketChannel.class)
-                        .option(ChannelOption.TCP_NODELAY, true)
-                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 1000)
-                        .option(
-                                ChannelOption.WRITE_BUFFER_WATER_MARK,
-                                new WriteBufferWaterMark(QUEUED_BYTES_MAX / 2, QUEUED_BYTES_MAX));
-        others.forEach((id, at) -> peers.put(id, new Peer(id, at, bootstrap, hello())));
+        dialer = new Dialer(loops, resolver, heartbeat);
+        others.forEach((id, at) -> peers.put(id, new Peer(id, at, dialer, hello(id))));
+        Frame pong = new Frame.Reply(Frame.NO_CALL, ByteSlice.EMPTY);
         try {
             listener =
                     new ServerBootstrap()
@@ -100,13 +105,19 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                         @Override
                                         protected void initChannel(SocketChannel channel) {
                                             accepted.add(channel);
-                                            channel.pipeline().addLast(framing(), new Incoming());
+                                            channel.pipeline()
+                                                    .addLast(
+                                                            new Heartbeat(pong, heartbeat),
+                                                            framing(),
+                                                            new Incoming());
                                         }
                                     })
                             .bind(address)
                             .syncUninterruptibly()
                             .channel();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
+            // Netty throws the checked BindException without declaring it.
+            dialer.close();
             loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
             throw e;
         }
@@ -141,10 +152,12 @@ public final class TcpNetwork implements Network, AutoCloseable {
         if (peer == null) {
             return new CallResult.NotSent<>(to + " is not a node of this cluster");
         }
-        return switch (peer.call(
-                env(), service.name(), encode(service.requests(), request), timeoutNanos)) {
-            case CallResult.Answered<ByteSlice> answered ->
-                    new CallResult.Answered<>(decode(service.replies(), answered.reply()));
+        ByteSlice bytes = encode(service.requests(), request);
+        if (isOversized(service.name(), bytes)) {
+            return new CallResult.NotSent<>(OVERSIZED);
+        }
+        return switch (peer.call(env(), service.name(), bytes, timeoutNanos)) {
+            case CallResult.Answered<ByteSlice> answered -> decodeReply(service, answered.reply());
             case CallResult.NotSent<ByteSlice> notSent -> new CallResult.NotSent<>(notSent.why());
             case CallResult.NoAnswer<ByteSlice> none -> new CallResult.NoAnswer<>(none.why());
         };
@@ -154,7 +167,10 @@ public final class TcpNetwork implements Network, AutoCloseable {
     public <M> void send(NodeId to, Topic<M> topic, M message) {
         Peer peer = peers.get(to);
         if (peer != null) {
-            peer.send(new Frame.Message(topic.name(), encode(topic.messages(), message)));
+            ByteSlice bytes = encode(topic.messages(), message);
+            if (!isOversized(topic.name(), bytes)) {
+                peer.send(new Frame.Message(topic.name(), bytes));
+            }
         }
     }
 
@@ -166,6 +182,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         listener.close().syncUninterruptibly();
         accepted.close().syncUninterruptibly();
         peers.values().forEach(Peer::close);
+        dialer.close();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
@@ -192,8 +209,26 @@ public final class TcpNetwork implements Network, AutoCloseable {
         return attached;
     }
 
-    private Frame.Hello hello() {
-        return new Frame.Hello(clusterId, node.value());
+    private Frame.Hello hello(NodeId target) {
+        return new Frame.Hello(clusterId, node.value(), target.value());
+    }
+
+    /// The sender checks: the receiver could only close the connection, which Raft and all other calls share.
+    private static boolean isOversized(String name, ByteSlice payload) {
+        if (payload.length() <= PAYLOAD_BYTES_MAX) {
+            return false;
+        }
+        log.warn("oversized message not sent name={} bytes={}", name, payload.length());
+        return true;
+    }
+
+    private static <R> CallResult<R> decodeReply(Service<?, R> service, ByteSlice reply) {
+        try {
+            return new CallResult.Answered<>(decode(service.replies(), reply));
+        } catch (RuntimeException failure) {
+            log.error("unreadable reply service={}", service.name(), failure);
+            return new CallResult.NoAnswer<>("unreadable reply: " + failure.getMessage());
+        }
     }
 
     static LengthFieldBasedFrameDecoder framing() {
@@ -221,7 +256,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         void frame(Channel channel, Frame frame) {
             NodeId sender = from;
             if (sender == null) {
-                greet(frame);
+                greet(channel, frame);
                 return;
             }
             switch (frame) {
@@ -236,16 +271,32 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
 
         @Override
-        void closed() {}
+        void closed(String reason) {
+            log.debug("connection ended from={} reason=\"{}\"", from, reason);
+        }
 
-        private void greet(Frame frame) {
+        private void greet(Channel channel, Frame frame) {
             if (!(frame instanceof Frame.Hello hello)) {
-                throw new CorruptBytes("a connection begins with a greeting");
+                refuse(channel, "a connection begins with a greeting");
+            } else if (hello.clusterId() != clusterId) {
+                refuse(channel, "n" + hello.node() + " is of another cluster; check --cluster");
+            } else if (hello.target() != 0 && hello.target() != node.value()) {
+                refuse(
+                        channel,
+                        "n%d expects n%d here, but this is %s; check --peers"
+                                .formatted(hello.node(), hello.target(), node));
+            } else {
+                from = new NodeId(hello.node());
             }
-            if (hello.clusterId() != clusterId) {
-                throw new CorruptBytes("a node of another cluster: " + hello.clusterId());
+        }
+
+        private void refuse(Channel channel, String reason) {
+            long now = System.nanoTime();
+            if (now - nextWarningNanos >= 0) {
+                nextWarningNanos = now + WARNING_INTERVAL_NANOS;
+                log.warn("peer refused remote={} reason=\"{}\"", channel.remoteAddress(), reason);
             }
-            from = new NodeId(hello.node());
+            channel.close();
         }
 
         private void answer(Channel channel, NodeId sender, Frame.Call call) {
@@ -271,10 +322,13 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
         private static Frame reply(Served<?, ?> target, NodeId sender, Frame.Call call) {
             try {
-                return new Frame.Reply(call.id(), target.answer(sender, call.request()));
-            } catch (RuntimeException failure) {
+                ByteSlice reply = target.answer(sender, call.request());
+                return isOversized(call.service(), reply)
+                        ? new Frame.Failed(call.id(), OVERSIZED, true)
+                        : new Frame.Reply(call.id(), reply);
+            } catch (RuntimeException | StackOverflowError failure) {
                 log.error("handler failed service={}", call.service(), failure);
-                return new Frame.Failed(call.id(), String.valueOf(failure), true);
+                return new Frame.Failed(call.id(), "%.1000s".formatted(failure), true);
             }
         }
 
@@ -288,7 +342,8 @@ public final class TcpNetwork implements Network, AutoCloseable {
         private void take(NodeId sender, Frame.Message message) {
             Listened<?> target = listened.get(message.topic());
             if (target != null) {
-                target.take(sender, message.message());
+                env().tasks()
+                        .attempt(message.topic(), () -> target.take(sender, message.message()));
             }
         }
     }

@@ -2,20 +2,31 @@ package io.quorate.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +40,9 @@ final class TcpNetworkTest {
 
     private final List<TcpNetwork> networks = new ArrayList<>();
     private final List<Env> envs = new ArrayList<>();
+
+    private Dialer.Resolver resolver = InetAddress::getByName;
+    private Duration heartbeat = Heartbeat.INTERVAL;
 
     @TempDir private Path directory;
 
@@ -100,6 +114,110 @@ final class TcpNetworkTest {
         tested.complete(true);
     }
 
+    @Test
+    void anOversizedOrUnreadablePayloadFailsAlone() {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
+        Codec<Integer> zeros =
+                new Codec<>() {
+                    @Override
+                    public void write(Integer length, ByteWriter out) {
+                        out.putBytes(ByteSlice.wrap(new byte[length]));
+                    }
+
+                    @Override
+                    public Integer read(ByteReader in) {
+                        return in.getBytes().length();
+                    }
+                };
+        var blobs = new Network.Service<>("blobs", zeros, zeros);
+        called.serve(blobs, (_, length) -> length << 20);
+        called.listen(new Network.Topic<>("topic", Echo.LONGS), (_, _) -> {});
+        Promise<Boolean> asked = new Promise<>();
+        Promise<Long> answer = new Promise<>();
+        called.serve(
+                Echo.SERVICE,
+                (_, _) -> {
+                    asked.complete(true);
+                    return answer.await();
+                });
+        var bystander = CompletableFuture.supplyAsync(() -> call(caller));
+        asked.await();
+
+        assertThat(caller.call(CALLED, blobs, 64, PATIENCE_NANOS))
+                .isEqualTo(new CallResult.NoAnswer<>(Network.OVERSIZED));
+        assertThat(caller.call(CALLED, blobs, 64 << 20, PATIENCE_NANOS))
+                .isEqualTo(new CallResult.NotSent<>(Network.OVERSIZED));
+        caller.send(CALLED, new Network.Topic<>("topic", zeros), 64 << 20);
+        caller.send(CALLED, new Network.Topic<>("topic", zeros), 0);
+        assertThat(
+                        caller.call(
+                                CALLED,
+                                new Network.Service<>("blobs", zeros, Echo.LONGS),
+                                0,
+                                PATIENCE_NANOS))
+                .isInstanceOf(CallResult.NoAnswer.class);
+
+        answer.complete(9L);
+        assertThat(bystander.join()).isEqualTo(new CallResult.Answered<>(9L));
+    }
+
+    @Test
+    void aNameIsResolvedForEveryConnectionAttempt() {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        called.serve(Echo.SERVICE, (_, request) -> request);
+        AtomicBoolean registered = new AtomicBoolean();
+        resolver =
+                host -> {
+                    if (!registered.get()) {
+                        throw new UnknownHostException(host);
+                    }
+                    return InetAddress.getLoopbackAddress();
+                };
+        TcpNetwork caller =
+                open(
+                        CALLER,
+                        CLUSTER,
+                        Map.of(CALLED, InetSocketAddress.createUnresolved("two", called.port())));
+        assertThat(call(caller).toString()).contains("unknown host two");
+        registered.set(true);
+        assertThat(call(caller)).isEqualTo(new CallResult.Answered<>(7L));
+        called.close();
+        registered.set(false);
+        assertThat(call(caller)).isNotInstanceOf(CallResult.Answered.class);
+        assertThat(call(caller).toString()).contains("unknown host two");
+    }
+
+    @Test
+    void aNodeThatTookOverAnAddressDoesNotAnswerForItsFormerOwner() {
+        TcpNetwork other = open(new NodeId(3), CLUSTER, Map.of());
+        other.serve(Echo.SERVICE, (_, request) -> request);
+        assertThat(call(open(CALLER, CLUSTER, Map.of(CALLED, at(other)))))
+                .isInstanceOf(CallResult.NoAnswer.class);
+    }
+
+    @Test
+    void aSilentConnectionIsClosedAtBothEndsAndReplaced() throws IOException {
+        heartbeat = Duration.ofMillis(10);
+        try (ServerSocket silent = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
+            silent.setSoTimeout(20_000);
+            TcpNetwork caller =
+                    open(
+                            CALLER,
+                            CLUSTER,
+                            Map.of(CALLED, (InetSocketAddress) silent.getLocalSocketAddress()));
+            for (int connection = 0; connection < 2; connection++) {
+                assertThat(call(caller).toString())
+                        .containsPattern("connection to n2 (broke|closed)");
+                silent.accept().close();
+            }
+            try (Socket mute = new Socket(InetAddress.getLoopbackAddress(), caller.port())) {
+                mute.setSoTimeout(20_000);
+                assertThat(mute.getInputStream().readNBytes(1_000)).hasSizeBetween(1, 999);
+            }
+        }
+    }
+
     private static void awaitQuietly(CountDownLatch latch) {
         try {
             latch.await();
@@ -122,7 +240,9 @@ final class TcpNetworkTest {
                         node,
                         cluster,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        others);
+                        others,
+                        resolver,
+                        heartbeat);
         Env env =
                 MachineEnv.of(
                         node,

@@ -1,0 +1,103 @@
+package io.quorate.server.net;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.quorate.common.bytes.ByteSlice;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/// Opens connections to other nodes. A host name is resolved for every attempt, because a restarted container keeps
+/// its name but not its address. Resolving blocks, so it runs on neither a Raft loop nor the event loop.
+final class Dialer implements AutoCloseable {
+    /// Bytes that may wait for a peer before messages to it are dropped and calls refused.
+    private static final int QUEUED_BYTES_MAX = 64 << 20;
+
+    private static final int CONNECT_MILLIS = 1_000;
+
+    private final Bootstrap bootstrap;
+    private final Resolver resolver;
+    private final Duration heartbeat;
+
+    /// Each peer has at most one lookup in flight.
+    private final ExecutorService lookups =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().daemon().name("resolve-peer").factory());
+
+    interface Resolver {
+        InetAddress resolve(String host) throws UnknownHostException;
+    }
+
+    Dialer(EventLoopGroup loops, Resolver resolver, Duration heartbeat) {
+        this.resolver = resolver;
+        this.heartbeat = heartbeat;
+        bootstrap =
+                new Bootstrap()
+                        .group(loops)
+                        .channel(NioSocketChannel.class)
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                        .option(
+                                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                                new WriteBufferWaterMark(QUEUED_BYTES_MAX / 2, QUEUED_BYTES_MAX));
+    }
+
+    /// Returns at once, and later calls either `connected` or `failed`.
+    void dial(
+            InetSocketAddress address,
+            FrameHandler handler,
+            Consumer<Channel> connected,
+            Consumer<String> failed) {
+        lookups.execute(() -> {
+            try {
+                connect(address, handler)
+                        .addListener((ChannelFuture future) -> {
+                            if (future.isSuccess()) {
+                                connected.accept(future.channel());
+                            } else {
+                                failed.accept(String.valueOf(future.cause().getMessage()));
+                            }
+                        });
+            } catch (UnknownHostException unknown) {
+                failed.accept("unknown host " + address.getHostString());
+            } catch (RuntimeException failure) {
+                failed.accept(failure.toString());
+            }
+        });
+    }
+
+    private ChannelFuture connect(InetSocketAddress address, FrameHandler handler)
+            throws UnknownHostException {
+        Frame ping = new Frame.Call(Frame.NO_CALL, "ping", ByteSlice.EMPTY);
+        return bootstrap
+                .clone()
+                .handler(
+                        new ChannelInitializer<SocketChannel>() {
+                            @Override
+                            protected void initChannel(SocketChannel channel) {
+                                channel.pipeline()
+                                        .addLast(
+                                                new Heartbeat(ping, heartbeat),
+                                                TcpNetwork.framing(),
+                                                handler);
+                            }
+                        })
+                .connect(resolver.resolve(address.getHostString()), address.getPort());
+    }
+
+    @Override
+    public void close() {
+        lookups.shutdown();
+    }
+}
