@@ -154,7 +154,7 @@ record Opening(
         return new QuorateException(ErrorCode.DATA_CORRUPTED, what)
                 .withHint(
                         "The log and the data of this node are not of one piece. Give the node an"
-                                + " empty directory and a new id, and let it be filled by the"
+                                + " empty directory, and let it be filled by the"
                                 + " others.");
     }
 }

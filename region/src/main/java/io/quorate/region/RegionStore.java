@@ -57,6 +57,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final ReplicaContext context;
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
+    private final EngineMonitor monitor;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
             new ConcurrentSkipListMap<>();
 
@@ -89,6 +90,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.groups = groups;
         this.engine = engine;
         this.options = options;
+        monitor = new EngineMonitor(env, engine);
         sweepLoop = new SweepLoop(env, replicas::get);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
         MemoCache memos = new MemoCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
@@ -141,6 +143,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         groups.onUnknownGroup(this::join);
         flushLoop.start();
         sweepLoop.start();
+        monitor.start();
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
@@ -159,6 +162,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         RegionReplica replica = replicas.get(request.header().region());
         if (replica == null) {
             return new RegionError.RegionNotFound(request.header().region());
+        }
+        RegionError refusal = monitor.refusal();
+        if (refusal != null && request instanceof RegionRequest.Prewrite && replica.isLeading()) {
+            return refusal;
         }
         return replica.handle(request, Math.min(timeoutNanos, options.requestTimeoutNanos()));
     }
@@ -195,6 +202,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 .toList()
                 .forEach(Tasks.Task::join);
         closed = true;
+        monitor.stop();
         sweepLoop.stop();
         flushLoop.stop();
         replicas.values().forEach(RegionReplica::close);

@@ -38,6 +38,20 @@ public interface StorageEngine extends Closeable {
     /// The value that would survive a crash now.
     @Nullable ByteSlice persisted(Family family, ByteSlice key);
 
+    /// Whether writes get through. Throws [io.quorate.common.error.QuorateException] once the engine
+    /// has met corruption, or a background error from which it does not recover.
+    default Health health() {
+        return Health.OK;
+    }
+
+    enum Health {
+        OK,
+        /// Writes block until flushes and compactions catch up.
+        STALLED,
+        /// Writes block until the disk has room, and fail if that takes a minute.
+        DISK_FULL
+    }
+
     @Override
     void close();
 }

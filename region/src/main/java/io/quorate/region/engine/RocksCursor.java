@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -29,6 +28,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     /// A seek costs about twice as much.
     private static final int STEPS_MAX = 8;
 
+    private final RocksEngine engine;
     private final ColumnFamilyHandle family;
     private final ByteSlice lower;
     private final @Nullable ByteSlice upper;
@@ -54,13 +54,14 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     /// @param deletedMax how many deleted keys the cursor steps over before it [gives up][#gaveUp]; 0: all
     /// @param onClose gets the cursor when it is closed, to [free][#free] it then or later
     RocksCursor(
-            RocksDB db,
+            RocksEngine engine,
             ColumnFamilyHandle family,
             Snapshot snapshot,
             ByteSlice lower,
             @Nullable ByteSlice upper,
             int deletedMax,
             Consumer<RocksCursor> onClose) {
+        this.engine = engine;
         this.family = family;
         this.lower = lower;
         this.upper = upper;
@@ -72,7 +73,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
         if (upper != null) {
             options.setIterateUpperBound(bound(upper));
         }
-        iterator = db.newIterator(family, options);
+        iterator = engine.db().newIterator(family, options);
     }
 
     /// Whether it has these bounds in that family.
@@ -103,7 +104,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 return Place.GAVE_UP;
             }
-            throw RocksEngine.failed("read", e);
+            throw engine.failed("read", e);
         }
         return Place.NOWHERE;
     }

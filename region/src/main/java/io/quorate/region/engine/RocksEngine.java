@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -30,6 +31,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -52,7 +54,13 @@ public final class RocksEngine implements StorageEngine {
     /// As many readers as there may be at one time, or some more.
     private static final int IDLE_MAX = 8;
 
+    /// RocksDB resumes within seconds of a full disk having room again; a write waits this long for that.
+    private static final long DISK_FULL_WAIT_NANOS = 60_000_000_000L;
+
+    private static final long DISK_FULL_RETRY_NANOS = 100_000_000L;
+
     private final RocksDB db;
+    private final EngineErrors errors;
     private final ColumnFamilyHandle[] families;
     private final int[] familyIds;
     private final List<AutoCloseable> owned;
@@ -70,7 +78,14 @@ public final class RocksEngine implements StorageEngine {
     /// Every call and every open snapshot is inside.
     private final Gate gate = new Gate();
 
-    private RocksEngine(RocksDB db, List<ColumnFamilyHandle> handles, List<AutoCloseable> owned) {
+    private volatile @Nullable QuorateException corruption;
+
+    private RocksEngine(
+            RocksDB db,
+            List<ColumnFamilyHandle> handles,
+            List<AutoCloseable> owned,
+            EngineErrors errors) {
+        this.errors = errors;
         this.db = db;
         this.owned = owned;
         families = new ColumnFamilyHandle[Family.values().length];
@@ -94,6 +109,7 @@ public final class RocksEngine implements StorageEngine {
         EngineDirectory home = new EngineDirectory(directory);
         home.prepare();
         home.loadLibrary();
+        EngineErrors errors = new EngineErrors(directory);
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             DBOptions options =
@@ -116,10 +132,10 @@ public final class RocksEngine implements StorageEngine {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             RocksDB db = RocksDB.open(options, directory.toString(), descriptors, handles);
             owned.add(db);
-            return new RocksEngine(db, handles, owned);
+            return new RocksEngine(db, handles, owned, errors);
         } catch (RocksDBException e) {
             closeAll(owned);
-            throw cannotOpen(directory, e);
+            throw errors.of("open", e);
         }
     }
 
@@ -130,7 +146,7 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try (WriteBatch bytes = new WriteBatch(BatchBytes.of(batch, familyIds))) {
-            db.write(unlogged, bytes);
+            retryWhileDiskFull(() -> db.write(unlogged, bytes));
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("write", e);
@@ -147,13 +163,36 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try {
-            db.deleteRange(
-                    handle(family), unlogged, lower.asReadOnlyArray(), end.asReadOnlyArray());
+            retryWhileDiskFull(() ->
+                    db.deleteRange(
+                            handle(family),
+                            unlogged,
+                            lower.asReadOnlyArray(),
+                            end.asReadOnlyArray()));
             freeIdle();
         } catch (RocksDBException e) {
-            throw failed("delete a range", e);
+            throw failed("delete from", e);
         } finally {
             leave();
+        }
+    }
+
+    private interface Write {
+        void run() throws RocksDBException;
+    }
+
+    /// RocksDB refuses such a write before applying any of it.
+    private static void retryWhileDiskFull(Write write) throws RocksDBException {
+        for (long waited = 0; ; waited += DISK_FULL_RETRY_NANOS) {
+            try {
+                write.run();
+                return;
+            } catch (RocksDBException e) {
+                if (!EngineErrors.isDiskFull(e) || waited >= DISK_FULL_WAIT_NANOS) {
+                    throw e;
+                }
+                LockSupport.parkNanos(DISK_FULL_RETRY_NANOS);
+            }
         }
     }
 
@@ -251,11 +290,43 @@ public final class RocksEngine implements StorageEngine {
     }
 
     @Override
+    public Health health() {
+        QuorateException found = corruption;
+        if (found != null) {
+            throw found;
+        }
+        enter();
+        try (WriteOptions probe = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+                WriteBatch empty = new WriteBatch()) {
+            // An empty write fails with the error that stopped a flush or a compaction.
+            try {
+                db.write(probe, empty);
+            } catch (RocksDBException e) {
+                if (!EngineErrors.hasCode(e, Status.Code.Incomplete)) {
+                    throw e;
+                }
+            }
+            return db.getLongProperty("rocksdb.is-write-stopped") > 0 ? Health.STALLED : Health.OK;
+        } catch (RocksDBException e) {
+            if (EngineErrors.isDiskFull(e)) {
+                return Health.DISK_FULL;
+            }
+            throw failed("flush or compact", e);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
     public void close() {
         if (gate.shut()) {
             freeIdle();
             closeAll(owned);
         }
+    }
+
+    RocksDB db() {
+        return db;
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -285,11 +356,12 @@ public final class RocksEngine implements StorageEngine {
         gate.leave();
     }
 
-    static QuorateException failed(String what, RocksDBException cause) {
-        return new QuorateException(
-                ErrorCode.IO_ERROR,
-                "the storage engine could not " + what + ": " + cause.getMessage(),
-                cause);
+    QuorateException failed(String action, RocksDBException cause) {
+        QuorateException error = errors.of(action, cause);
+        if (error.code() == ErrorCode.DATA_CORRUPTED) {
+            corruption = error;
+        }
+        return error;
     }
 
     private static ColumnFamilyOptions familyOptions(Cache cache, BloomFilter bloom) {
@@ -311,20 +383,6 @@ public final class RocksEngine implements StorageEngine {
             case LOCK, WRITE, STATE ->
                     family.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
         };
-    }
-
-    private static QuorateException cannotOpen(Path directory, RocksDBException cause) {
-        String message = String.valueOf(cause.getMessage());
-        if (message.contains("lock")) {
-            return new QuorateException(
-                            ErrorCode.OBJECT_IN_USE,
-                            "the data in " + directory + " is in use by another process",
-                            cause)
-                    .withDetail(message)
-                    .withHint("Stop that process, or give this node a directory of its own.");
-        }
-        return new QuorateException(
-                ErrorCode.IO_ERROR, "cannot open the data in " + directory + ": " + message, cause);
     }
 
     private static <T extends AutoCloseable> T own(List<AutoCloseable> owned, T object) {

@@ -64,7 +64,7 @@ final class RocksSnapshot implements EngineSnapshot {
     private boolean isEmpty(Family family) {
         try (RocksCursor cursor =
                 new RocksCursor(
-                        db,
+                        engine,
                         engine.handle(family),
                         snapshot,
                         ByteSlice.EMPTY,
@@ -88,7 +88,7 @@ final class RocksSnapshot implements EngineSnapshot {
         List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
         try (RocksCursor cursor =
                 new RocksCursor(
-                        db,
+                        engine,
                         engine.handle(family),
                         snapshot,
                         first,
@@ -122,7 +122,8 @@ final class RocksSnapshot implements EngineSnapshot {
             }
             known.free();
         }
-        return new RocksCursor(db, engine.handle(family), snapshot, lower, upper, 0, this::keep);
+        return new RocksCursor(
+                engine, engine.handle(family), snapshot, lower, upper, 0, this::keep);
     }
 
     private void keep(RocksCursor cursor) {

@@ -1,12 +1,19 @@
 package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.StorageEngines;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.demo.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -51,6 +58,33 @@ final class FullDiskTest {
             workload.stop();
             workload.check(nodes.urls().get(SMALL));
         }
+    }
+
+    @Test
+    void engineResumesAfterAFlushFoundNoRoom() throws IOException {
+        try (TemporaryDisk disk = new TemporaryDisk(directory.resolve("engine"), DISK_MEBIBYTES)) {
+            // RocksDB's library stays mapped from the first engine's directory, which could not be
+            // unmounted.
+            StorageEngines.rocks(directory.resolve("first"), 8 << 20).close();
+            try (StorageEngine engine = StorageEngines.rocks(disk.directory(), 8 << 20)) {
+                List<ByteSlice> keys = List.of(ByteSlice.utf8("before"), ByteSlice.utf8("after"));
+                put(engine, keys.getFirst());
+                disk.fill();
+                assertThatThrownBy(engine::flush).hasMessageContaining("disk full");
+                assertThat(engine.health()).isEqualTo(StorageEngine.Health.DISK_FULL);
+                disk.relieve();
+                put(engine, keys.getLast());
+                engine.flush();
+                assertThat(engine.health()).isEqualTo(StorageEngine.Health.OK);
+                keys.forEach(key -> assertThat(engine.persisted(Family.WRITE, key)).isEqualTo(key));
+            }
+        }
+    }
+
+    private static void put(StorageEngine engine, ByteSlice key) {
+        EngineBatch batch = new EngineBatch();
+        batch.put(Family.WRITE, key, key);
+        engine.write(batch);
     }
 
     private static void insertMebibyte(String url, long id) throws SQLException {

@@ -1,0 +1,74 @@
+package io.quorate.region;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
+import io.quorate.common.env.Tasks;
+import io.quorate.region.api.RegionError;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.StorageEngine.Health;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Polls the engine's health. While the engine takes no writes, new ones are refused before they reach the log. An
+/// engine that has failed halts the node, so that intact replicas take over.
+final class EngineMonitor {
+    private static final Logger log = LoggerFactory.getLogger(EngineMonitor.class);
+    private static final long INTERVAL_NANOS = 1_000_000_000L;
+
+    private final Env env;
+    private final StorageEngine engine;
+    private final LongAdder stalls;
+    private final Promise<Boolean> stopped = new Promise<>();
+    private volatile Health health = Health.OK;
+    private Tasks.@Nullable Task task;
+
+    EngineMonitor(Env env, StorageEngine engine) {
+        this.env = env;
+        this.engine = engine;
+        stalls = env.metrics().counter("quorate_region_write_stalls_total");
+    }
+
+    /// On its own thread, because the flush loop blocks during a stall.
+    void start() {
+        task = env.tasks().startLoop("region-monitor", this::run);
+    }
+
+    void stop() {
+        stopped.complete(true);
+        if (task != null) {
+            task.join();
+        }
+    }
+
+    /// Why new data is refused; null if it is not.
+    @Nullable RegionError refusal() {
+        return switch (health) {
+            case OK -> null;
+            case STALLED -> new RegionError.ServerBusy("writes are stalled behind compaction");
+            case DISK_FULL -> new RegionError.DiskFull();
+        };
+    }
+
+    private void run() {
+        try {
+            while (stopped.await(env, INTERVAL_NANOS) == null) {
+                poll();
+            }
+        } catch (RuntimeException | Error failure) {
+            env.halt("the storage engine failed", failure);
+        }
+    }
+
+    private void poll() {
+        Health now = engine.health();
+        if (now != health) {
+            log.warn("storage engine health node={} was={} now={}", env.node(), health, now);
+            if (now != Health.OK) {
+                stalls.increment();
+            }
+            health = now;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.region.engine;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.nio.file.Path;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/// Turns RocksDB's errors into ones that tell an operator what to do.
+record EngineErrors(Path directory) {
+    QuorateException of(String action, RocksDBException cause) {
+        String message = String.valueOf(cause.getMessage());
+        if (hasCode(cause, Status.Code.Corruption)) {
+            return new QuorateException(
+                            ErrorCode.DATA_CORRUPTED,
+                            "the data in " + directory + " is corrupt: " + message,
+                            cause)
+                    .withHint(
+                            "Move this node's whole data directory, "
+                                    + directory.toAbsolutePath().getParent()
+                                    + ", aside and start the node with the same command: it is rebuilt from"
+                                    + " the other nodes, which must be intact. Keep the old directory until"
+                                    + " then. A single node must be restored from a backup.");
+        }
+        if (isDiskFull(cause)) {
+            return new QuorateException(
+                            ErrorCode.DISK_FULL,
+                            "disk full at " + directory + ": " + message,
+                            cause)
+                    .withHint("Free space on that disk, and restart the node if it has stopped.");
+        }
+        // A held LOCK file has no status code of its own.
+        if (hasCode(cause, Status.Code.IOError)
+                && (message.startsWith("While lock file") || message.startsWith("lock hold by"))) {
+            return new QuorateException(
+                            ErrorCode.OBJECT_IN_USE,
+                            "the data in " + directory + " is in use by another process",
+                            cause)
+                    .withDetail(message)
+                    .withHint("Stop that process, or give this node a directory of its own.");
+        }
+        return new QuorateException(
+                        ErrorCode.IO_ERROR,
+                        "cannot " + action + " the data in " + directory + ": " + message,
+                        cause)
+                .withHint(
+                        "Check the disk, permissions and open-file limit, then restart the node.");
+    }
+
+    static boolean isDiskFull(RocksDBException error) {
+        return error.getStatus() != null
+                && error.getStatus().getSubCode() == Status.SubCode.NoSpace;
+    }
+
+    static boolean hasCode(RocksDBException error, Status.Code code) {
+        return error.getStatus() != null && error.getStatus().getCode() == code;
+    }
+}

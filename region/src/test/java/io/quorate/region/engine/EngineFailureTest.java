@@ -1,0 +1,120 @@
+package io.quorate.region.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.api.StorageEngine.Health;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class EngineFailureTest {
+    private static final ByteSlice KEY = ByteSlice.utf8("key");
+    @TempDir private Path directory;
+
+    @Test
+    void corruptMetadataIsNotTakenForALock() throws IOException {
+        writeAndFlip(-200);
+        assertCorrupt(() -> open().close());
+    }
+
+    @Test
+    void corruptionFoundByAReadIsFatal() throws IOException {
+        writeAndFlip(100);
+        try (RocksEngine engine = open()) {
+            assertCorrupt(() -> engine.get(Family.WRITE, KEY));
+            assertCorrupt(engine::health);
+        }
+    }
+
+    @Test
+    void corruptionFoundByACompactionIsFatal() throws IOException {
+        writeAndFlip(100);
+        try (RocksEngine engine = open()) {
+            write(engine);
+            assertThat(engine.health()).isEqualTo(Health.OK);
+            try (CompactRangeOptions options =
+                    new CompactRangeOptions()
+                            .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)) {
+                assertThatThrownBy(() ->
+                                engine.db()
+                                        .compactRange(
+                                                engine.handle(Family.WRITE), null, null, options))
+                        .isInstanceOf(RocksDBException.class);
+            }
+            assertCorrupt(engine::health);
+        }
+    }
+
+    @Test
+    void aWriteStallIsReportedWhileItLasts() throws RocksDBException {
+        try (RocksEngine engine = open();
+                FlushOptions later =
+                        new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+            engine.db().pauseBackgroundWork();
+            for (int memtable = 0; memtable < 2; memtable++) {
+                write(engine);
+                engine.db().flush(later, engine.handle(Family.WRITE));
+            }
+            Health paused = engine.health();
+            engine.db().continueBackgroundWork();
+            write(engine);
+            assertThat(paused).isEqualTo(Health.STALLED);
+            assertThat(engine.health()).isEqualTo(Health.OK);
+        }
+    }
+
+    private static void assertCorrupt(ThrowingCallable action) {
+        assertThatThrownBy(action)
+                .isInstanceOfSatisfying(
+                        QuorateException.class,
+                        error -> {
+                            assertThat(error.code()).isEqualTo(ErrorCode.DATA_CORRUPTED);
+                            assertThat(error.hint()).contains("rebuilt from the other nodes");
+                        });
+    }
+
+    private RocksEngine open() {
+        return RocksEngine.open(directory, 8 << 20);
+    }
+
+    private static void write(RocksEngine engine) {
+        byte[] value = new byte[10_000];
+        new Random(1).nextBytes(value);
+        EngineBatch batch = new EngineBatch();
+        batch.put(Family.WRITE, KEY, ByteSlice.wrap(value));
+        engine.write(batch);
+    }
+
+    /// A negative offset counts from the end of the SST.
+    private void writeAndFlip(int offset) throws IOException {
+        try (RocksEngine engine = open()) {
+            write(engine);
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            Path sst =
+                    files.filter(file -> file.toString().endsWith(".sst"))
+                            .findFirst()
+                            .orElseThrow();
+            byte[] bytes = Files.readAllBytes(sst);
+            bytes[Math.floorMod(offset, bytes.length)] ^= 1;
+            Files.write(sst, bytes);
+        }
+    }
+}
