@@ -9,9 +9,11 @@ import io.quorate.raftstore.wire.RaftBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Messages for other stores, each store's to be sent as one batch, in the order in which they were
+/// Messages for other stores, each store's to be sent in few batches, in the order in which they were
 /// added. Filled by a loop; sent by it, or by whoever it is handed to.
 final class Mail {
+    private static final long BATCH_BYTES_MAX = 8 << 20;
+
     private final List<Bag> bags = new ArrayList<>(2);
 
     /// What one store will get. A group's messages that come one after the other stay together.
@@ -65,7 +67,9 @@ final class Mail {
         for (Bag bag : bags) {
             bag.close();
             NodeId node = new NodeId(Math.toIntExact(bag.receiver));
-            network.send(node, RaftBatch.TOPIC, new RaftBatch(bag.groups));
+            for (RaftBatch batch : new RaftBatch(bag.groups).split(BATCH_BYTES_MAX)) {
+                network.send(node, RaftBatch.TOPIC, batch);
+            }
         }
         bags.clear();
     }

@@ -3,6 +3,7 @@ package io.quorate.region;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
@@ -102,6 +103,11 @@ public final class RegionRouter implements RegionClient {
                 .withHint("Check that most nodes are running and reach each other, then retry.");
     }
 
+    private static QuorateException oversized() {
+        return new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
+                .withHint("Use smaller values in the statement.");
+    }
+
     /// What a try leads to.
     private sealed interface Next {
         record TryAtOnce() implements Next {}
@@ -168,6 +174,12 @@ public final class RegionRouter implements RegionClient {
                             }
                             case RegionError error -> corrected(route, target, error);
                         };
+                case CallResult.NotSent<RegionReply>(String reason)
+                        when reason.equals(Network.OVERSIZED) && !mayHaveRun ->
+                        throw oversized();
+                case CallResult.NoAnswer<RegionReply>(String reason)
+                        when reason.equals(Network.OVERSIZED) && !bringsData ->
+                        throw oversized();
                 case CallResult.NotSent<RegionReply> notSent -> {
                     why = target + " cannot be reached: " + notSent.why();
                     yield elsewhere(route, target, null);

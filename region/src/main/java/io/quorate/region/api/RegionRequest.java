@@ -79,7 +79,8 @@ public sealed interface RegionRequest {
 
     /// Takes pessimistic locks, waiting up to `waitMillis` for each holder (0: not at all). Refuses
     /// keys with a version committed after `forUpdate`. Locking again keeps the larger `forUpdate`.
-    /// All keys or none. Answered by [RegionReply.Locked].
+    /// All keys or none, except that it stops once the returned values reach 4 MiB: only the first keys are
+    /// locked then, one for each value. Answered by [RegionReply.Locked].
     ///
     /// @param newest locks the newest version, however new, and raises `forUpdate` to it; a key
     ///     without a value is left alone
@@ -141,7 +142,7 @@ public sealed interface RegionRequest {
     record TxnHeartbeat(RegionHeader header, ByteSlice primary, Timestamp start, long ttlMillis)
             implements RegionRequest {}
 
-    /// The locks with a start timestamp up to `max` in a range. Answered by
+    /// The locks with a start timestamp up to `max` in a range, at most `limit` and about 1 MiB. Answered by
     /// [RegionReply.Locks].
     record ScanLocks(RegionHeader header, KeyRange range, Timestamp max, int limit)
             implements RegionRequest {}

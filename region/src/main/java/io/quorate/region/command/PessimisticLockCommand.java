@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Locks keys for a statement of a running transaction: all of them or none. A key with a version
+/// Locks keys for a statement of a running transaction: none, or as many as fit into a reply. A key with a version
 /// newer than the statement's `forUpdate` is refused, for the statement did not see that version.
 ///
 /// A request for the newest version is not refused: its `forUpdate` is raised to what is there. Where
@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// [PessimisticRollbackCommand], which leaves no record, it may leave a lock behind: that lock never
 /// commits, and goes when its time has run out.
 public final class PessimisticLockCommand implements WriteCommand {
+    /// No further key is locked once the values in the reply are this large.
+    private static final long REPLY_BYTES_MAX = 4 << 20;
+
     private final PessimisticLock request;
 
     public PessimisticLockCommand(PessimisticLock request) {
@@ -59,7 +62,11 @@ public final class PessimisticLockCommand implements WriteCommand {
         List<@Nullable ByteSlice> values = new ArrayList<>();
         Timestamp forUpdate = forUpdate(reader);
         boolean inMemory = reader.held().hasRoomFor(request.keys().size());
+        long replyBytes = 0;
         for (ByteSlice key : request.keys()) {
+            if (replyBytes >= REPLY_BYTES_MAX) {
+                break;
+            }
             LockRecord lock = reader.lock(key);
             if (request.newest() && isAbsent(reader, key, lock)) {
                 values.add(null);
@@ -75,7 +82,9 @@ public final class PessimisticLockCommand implements WriteCommand {
                 writes.changeLock(key, lockFor(lock, forUpdate));
             }
             if (request.returnValues()) {
-                values.add(reader.newestValue(key));
+                ByteSlice value = reader.newestValue(key);
+                values.add(value);
+                replyBytes += value == null ? 0 : value.length();
             }
         }
         return writes.with(new Locked(null, values, forUpdate));

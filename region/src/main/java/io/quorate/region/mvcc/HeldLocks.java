@@ -56,10 +56,6 @@ public final class HeldLocks {
         }
     }
 
-    public List<ByteSlice> keys() {
-        return List.copyOf(locks.keySet());
-    }
-
     /// Forgets what lies outside.
     public void keepOnly(KeyRange range) {
         locks.keySet().removeIf(key -> !range.contains(key));

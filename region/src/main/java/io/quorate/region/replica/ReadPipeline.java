@@ -350,21 +350,21 @@ final class ReadPipeline {
         SortedMap<ByteSlice, LockInfo> all = new TreeMap<>();
         held.forEach(lock -> all.put(lock.key(), lock));
         stored.forEach(lock -> all.put(lock.key(), lock));
-        return all.values().stream().limit(limit).toList();
+        return LockPage.of(all.values(), limit).locks();
     }
 
     private static List<LockInfo> locks(
             EngineSnapshot snapshot, KeyRange range, Predicate<LockRecord> wanted, int limit) {
-        List<LockInfo> locks = new ArrayList<>();
+        LockPage page = new LockPage(limit);
         try (EngineSnapshot.Cursor cursor =
                 snapshot.cursor(Family.LOCK, range.start(), range.end())) {
-            for (cursor.seekToFirst(); cursor.valid() && locks.size() < limit; cursor.next()) {
+            for (cursor.seekToFirst(); cursor.valid() && !page.isFull(); cursor.next()) {
                 LockRecord lock = LockRecord.decode(cursor.value());
                 if (wanted.test(lock)) {
-                    locks.add(lock.info(cursor.key()));
+                    page.add(lock.info(cursor.key()));
                 }
             }
         }
-        return locks;
+        return page.locks();
     }
 }

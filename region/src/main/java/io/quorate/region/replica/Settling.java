@@ -36,7 +36,7 @@ record Settling(ReadPipeline reads, WritePipeline writes) {
                 }
                 settled += locks.size();
             }
-            if (locks.size() < LOCKS_PER_ENTRY) {
+            if (!LockPage.of(locks, LOCKS_PER_ENTRY).isFull()) {
                 return new RegionReply.Resolved(null, settled, null);
             }
             at = locks.getLast().key().successor();

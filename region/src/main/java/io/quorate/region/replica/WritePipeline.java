@@ -3,13 +3,18 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionHeader;
@@ -40,6 +45,9 @@ import org.slf4j.LoggerFactory;
 final class WritePipeline {
     private static final Logger log = LoggerFactory.getLogger(WritePipeline.class);
     private static final int LOCKS_PER_ENTRY = 2_048;
+
+    /// An entry that no message can carry would block the region's log for good.
+    private static final int ENTRY_BYTES_MAX = Network.PAYLOAD_BYTES_MAX - (2 << 20);
 
     /// Longer than it takes to cut a region, or to change its leader.
     private static final long SHUT_NANOS = 3_000_000_000L;
@@ -110,19 +118,20 @@ final class WritePipeline {
         reign.held().shutFor(SHUT_NANOS);
         RegionDescriptor region = machine.descriptor();
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
-        List<ByteSlice> keys = reign.held().keys();
-        for (int from = 0; from < keys.size(); from += LOCKS_PER_ENTRY) {
-            int to = Math.min(from + LOCKS_PER_ENTRY, keys.size());
-            RegionReply reply =
-                    run(header, new StoreLocksCommand(keys.subList(from, to)), deadline);
+        List<LockInfo> rest = reign.held().in(KeyRange.ALL, _ -> true);
+        while (!rest.isEmpty()) {
+            List<ByteSlice> keys =
+                    LockPage.of(rest, LOCKS_PER_ENTRY).locks().stream().map(LockInfo::key).toList();
+            RegionReply reply = run(header, new StoreLocksCommand(keys), deadline);
             if (reply instanceof RegionError error) {
                 log.info(
                         "locks may be lost region={} keys={} why={}",
                         region.id(),
-                        keys.size() - from,
+                        rest.size(),
                         error);
                 return;
             }
+            rest = rest.subList(keys.size(), rest.size());
         }
     }
 
@@ -301,7 +310,12 @@ final class WritePipeline {
                             machine.descriptor().epoch(),
                             judged.command().opensFor(),
                             judged.outcome().writes());
-            return group.propose(reign.term(), entry.encode());
+            ByteSlice bytes = entry.encode();
+            if (bytes.length() > ENTRY_BYTES_MAX) {
+                throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
+                        .withHint("Use shorter keys.");
+            }
+            return group.propose(reign.term(), bytes);
         }
 
         /// Who does not hear whether he has a lock gives it back in any case.

@@ -290,6 +290,7 @@ final class CommitDriver {
         machine.endUnanswered(why);
     }
 
+    /// Every lock stores the primary key, so that counts towards a batch.
     private List<List<Mutation>> batches(List<Mutation> mutations) {
         return calls.batches(
                 mutations,
@@ -297,6 +298,7 @@ final class CommitDriver {
                 mutation ->
                         mutation.key().length()
                                 + mutation.value().length()
+                                + plan.primary().length()
                                 + MUTATION_OVERHEAD_BYTES);
     }
 

@@ -58,7 +58,7 @@ public final class PessimisticLocker {
         try (LockWait wait =
                 new LockWait(calls.env(), detector, request.start(), request.timeoutMillis())) {
             Locking locking = new Locking(table, request, wait);
-            calls.batches(keys).forEach(batch -> locking.open.add(new Part(batch, 0, 0)));
+            locking.enqueue(keys);
             while (!locking.open.isEmpty()) {
                 locking.round();
             }
@@ -101,6 +101,18 @@ public final class PessimisticLocker {
             this.table = table;
             this.request = request;
             this.wait = wait;
+        }
+
+        /// Every lock stores the primary key, so that counts towards a batch. While there is none, any key may
+        /// become it.
+        void enqueue(List<ByteSlice> keys) {
+            ByteSlice primary = table.primary();
+            int primaryBytes =
+                    primary != null
+                            ? primary.length()
+                            : keys.stream().mapToInt(ByteSlice::length).max().orElse(0);
+            calls.batches(keys, key -> key, key -> key.length() + primaryBytes)
+                    .forEach(batch -> open.add(new Part(batch, 0, 0)));
         }
 
         void round() {
@@ -154,14 +166,22 @@ public final class PessimisticLocker {
             if (result instanceof SendResult.Answered(Answer answer)) {
                 RegionReply.Locked locked = RegionCalls.as(RegionReply.Locked.class, answer);
                 if (locked.error() == null) {
+                    int count = locked.values().size();
                     Check.that(
-                            locked.values().size() == part.keys().size(),
-                            "a value is told for every locked key");
+                            count > 0 && count <= part.keys().size(),
+                            "a reply has the values of the first keys");
                     if (!request.newest() || locked.values().getFirst() != null) {
-                        table.add(part.keys(), primaryFor(part), locked.forUpdate());
+                        table.add(
+                                part.keys().subList(0, count),
+                                primaryFor(part),
+                                locked.forUpdate());
                     }
-                    for (int i = 0; i < part.keys().size(); i++) {
+                    for (int i = 0; i < count; i++) {
                         rows.put(part.keys().get(i), new LockedRow(false, locked.values().get(i)));
+                    }
+                    if (count < part.keys().size()) {
+                        open.addFirst(
+                                new Part(part.keys().subList(count, part.keys().size()), 0, 0));
                     }
                 }
             }
@@ -177,7 +197,7 @@ public final class PessimisticLocker {
                 }
                 case SendResult.Regroup() -> {
                     backoff.pause();
-                    calls.batches(part.keys()).forEach(keys -> open.add(new Part(keys, 0, 0)));
+                    enqueue(part.keys());
                 }
                 case SendResult.Unavailable(String why) ->
                         throw RegionCalls.unavailable(part.keys().getFirst(), why);
