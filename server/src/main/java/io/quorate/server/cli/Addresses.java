@@ -1,27 +1,54 @@
 package io.quorate.server.cli;
 
 import io.quorate.common.env.NodeId;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /// Addresses as they are written on the command line.
 final class Addresses {
+    private static final Pattern ADDRESS = Pattern.compile("(.+):(\\d{1,9})");
+    private static final int PORT_MAX = 65_535;
+
     private Addresses() {}
 
-    /// `host:port`.
+    /// `host:port`, not resolved yet.
     static InetSocketAddress parse(String text) {
-        int colon = text.lastIndexOf(':');
-        if (colon <= 0) {
+        Matcher parts = ADDRESS.matcher(text);
+        if (!parts.matches()) {
             throw new IllegalStateException("an address is host:port, not \"" + text + "\"");
         }
-        try {
-            return new InetSocketAddress(
-                    text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
-        } catch (IllegalArgumentException wrong) {
-            throw new IllegalStateException("an address is host:port, not \"" + text + "\"", wrong);
+        return InetSocketAddress.createUnresolved(
+                parts.group(1), port("the port of " + text, Integer.parseInt(parts.group(2))));
+    }
+
+    static int port(String what, int port) {
+        if (port < 0 || port > PORT_MAX) {
+            throw new IllegalStateException(what + " is 0 to " + PORT_MAX + ", not " + port);
+        }
+        return port;
+    }
+
+    /// Resolves an address and checks that it can be bound, so that the error comes before the node creates data or
+    /// waits for its peers.
+    static InetSocketAddress bindable(String option, String host, int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), port);
+            socket.setReuseAddress(true);
+            socket.bind(address);
+            return address;
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "cannot listen on %s:%d: %s; check %s"
+                            .formatted(host, port, e.getMessage(), option),
+                    e);
         }
     }
 
@@ -34,7 +61,16 @@ final class Addresses {
                 NodeId id =
                         new NodeId(
                                 Integer.parseInt(part.substring(0, Math.max(0, equals)).strip()));
-                peers.put(id, parse(part.substring(equals + 1).strip()));
+                InetSocketAddress address = parse(part.substring(equals + 1).strip());
+                if (peers.containsKey(id)) {
+                    throw new IllegalStateException("--peers names node " + id.value() + " twice");
+                }
+                if (peers.containsValue(address)) {
+                    throw new IllegalStateException(
+                            "--peers gives two nodes the address %s:%d"
+                                    .formatted(address.getHostString(), address.getPort()));
+                }
+                peers.put(id, address);
             } catch (IllegalArgumentException wrong) {
                 throw new IllegalStateException(
                         "peers are 1=host:port,2=host:port,3=host:port, not \"" + text + "\"",

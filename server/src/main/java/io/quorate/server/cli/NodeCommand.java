@@ -3,16 +3,19 @@ package io.quorate.server.cli;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.server.net.TcpNetwork;
+import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -82,6 +85,9 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (id < 1) {
+            throw new IllegalStateException("--id is 1 or more, not " + id);
+        }
         NodeId self = new NodeId(id);
         Map<NodeId, InetSocketAddress> all = Addresses.parsePeers(peers);
         if (!all.containsKey(self)) {
@@ -90,14 +96,33 @@ final class NodeCommand implements Callable<Integer> {
         Map<NodeId, InetSocketAddress> others = new TreeMap<>(all);
         others.remove(self);
         long clusterId = Addresses.clusterId(cluster);
-        TcpNetwork network = new TcpNetwork(self, clusterId, Addresses.parse(listen), others);
+        NodeFaults faults = faults();
+        InetSocketAddress given = Addresses.parse(listen);
+        InetSocketAddress peerAddress =
+                Addresses.bindable("--listen", given.getHostString(), given.getPort());
+        InetSocketAddress pgAddress =
+                Addresses.bindable(
+                        "--pg-host and --pg-port", pgHost, Addresses.port("--pg-port", pgPort));
+        if (pgPort != 0 && pgAddress.equals(peerAddress)) {
+            throw new IllegalStateException("--listen and --pg-port need different ports");
+        }
+        if (fault != null) {
+            FaultInjectionMarker.require(data);
+        }
+        // A node with an injected fault must not join intact ones, even with an empty directory.
+        long networkId = fault == null ? clusterId : ~clusterId;
+        TcpNetwork network = new TcpNetwork(self, networkId, peerAddress, others);
         MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, new Running());
         network.attach(env);
+        CountDownLatch waiting = Running.announceWait(peers);
         QuorateNode node =
                 new QuorateNode(
-                        env, clusterId, List.copyOf(all.keySet()), faults(), SharedHeap.of(1));
-        node.listen(new InetSocketAddress(pgHost, pgPort));
-        Running.awaitAnswer(pgHost.equals("0.0.0.0") ? "127.0.0.1" : pgHost, node.port());
+                        env, clusterId, List.copyOf(all.keySet()), faults, SharedHeap.of(1));
+        node.listen(pgAddress);
+        InetAddress host = pgAddress.getAddress();
+        Running.awaitAnswer(
+                host.isAnyLocalAddress() ? "127.0.0.1" : host.getHostAddress(), node.port());
+        waiting.countDown();
         report(node);
         return Running.untilStopped(() -> {
             node.close();

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.common.env.Turns;
 import io.quorate.server.cli.slt.SltCommand;
 import java.io.PrintWriter;
+import java.security.Security;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -26,6 +27,9 @@ public final class QuorateCommand {
 
     public static void main(String[] arguments) {
         Turns.provideCarriers();
+        // The JVM's defaults, 30 s and 10 s, would hide a restarted peer's new address.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         System.exit(commandLine().execute(arguments));
     }
 
@@ -34,7 +38,7 @@ public final class QuorateCommand {
         return commandLine().setOut(out).execute(arguments);
     }
 
-    private static CommandLine commandLine() {
+    static CommandLine commandLine() {
         CommandLine commandLine = new CommandLine(new QuorateCommand());
         commandLine.setExecutionExceptionHandler(new FailureReport());
         return commandLine;

@@ -13,6 +13,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -55,7 +56,7 @@ final class RehearseCommand implements Callable<Integer> {
                         NodeFaults.NONE,
                         new Running())) {
             List<Integer> ports = cluster.listen(HOST, 0, false);
-            ports.forEach(port -> Running.awaitAnswer(HOST, port));
+            ports.forEach(port -> Running.awaitAnswer(HOST, port, Duration.ofMinutes(1)));
             List<String> statements = statements();
             for (int round = 0; round < ROUNDS; round++) {
                 int port = ports.get(round % NODES);

@@ -5,6 +5,9 @@ import io.quorate.common.env.NodeId;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -14,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// A process that runs until it is told to stop.
 final class Running implements Halt {
     private static final Logger log = LoggerFactory.getLogger(Running.class);
-    private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long NOTICE_SECONDS = 10;
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /// Says why the node cannot go on and ends the process: whatever is not durable now would have to
@@ -22,27 +25,57 @@ final class Running implements Halt {
     @Override
     public void halt(NodeId node, String reason, Throwable cause) {
         log.error("node halts node={} reason=\"{}\"", node, reason, cause);
+        System.err.println("quorate: " + node + " stops: " + FailureReport.sentence(cause));
         Runtime.getRuntime().halt(3);
     }
 
-    /// Waits until SQL is answered at the port.
+    /// Waits until SQL is answered at the port, however long the other nodes take.
     static void awaitAnswer(String host, int port) {
+        awaitAnswer(host, port, ChronoUnit.FOREVER.getDuration());
+    }
+
+    static void awaitAnswer(String host, int port, Duration timeout) {
         String url =
-                "jdbc:postgresql://" + host + ":" + port + "/quorate?user=quorate&connectTimeout=5";
-        long deadline = System.nanoTime() + READY_NANOS;
+                "jdbc:postgresql://%s:%d/quorate?user=quorate&connectTimeout=5"
+                        .formatted(host.contains(":") ? "[" + host + "]" : host, port);
+        long began = System.nanoTime();
+        String logged = null;
         while (true) {
             try (Connection connection = DriverManager.getConnection(url);
                     var statement = connection.createStatement()) {
                 statement.execute("SELECT 1");
                 return;
             } catch (SQLException notYet) {
-                if (System.nanoTime() > deadline) {
+                Duration waited = Duration.ofNanos(System.nanoTime() - began);
+                if (waited.compareTo(timeout) > 0) {
                     throw new IllegalStateException(
                             "no answer at port " + port + ": " + notYet.getMessage(), notYet);
+                }
+                if (waited.toSeconds() >= NOTICE_SECONDS
+                        && !Objects.equals(logged, notYet.getSQLState())) {
+                    logged = notYet.getSQLState();
+                    log.warn("not ready yet port={} reason=\"{}\"", port, notYet.getMessage());
                 }
                 LockSupport.parkNanos(PROBE_NANOS);
             }
         }
+    }
+
+    /// Logs every ten seconds what the node waits for, until the result is counted down.
+    static CountDownLatch announceWait(String peers) {
+        CountDownLatch ready = new CountDownLatch(1);
+        Thread.ofVirtual()
+                .name("announce-wait")
+                .start(() -> {
+                    try {
+                        while (!ready.await(NOTICE_SECONDS, TimeUnit.SECONDS)) {
+                            log.warn("waiting for a majority of the cluster peers={}", peers);
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
+        return ready;
     }
 
     /// Blocks until Ctrl-C or a termination signal, then closes.

@@ -1,12 +1,16 @@
 package io.quorate.server.cli;
 
+import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,6 +23,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 final class StartCommand implements Callable<Integer> {
     private static final int DEFAULT_PORT = 5433;
+    private static final int NODES_MAX = 7;
     private static final String HOST = "127.0.0.1";
 
     @Spec private @Nullable CommandSpec spec;
@@ -47,9 +52,11 @@ final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (nodes < 1 || nodes > 7) {
+        if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalStateException("--nodes is 1 to 7, not " + nodes);
         }
+        checkPorts();
+        checkDirectory();
         LocalCluster cluster =
                 LocalCluster.start(
                         nodes,
@@ -68,6 +75,35 @@ final class StartCommand implements Callable<Integer> {
         }
         report(ports);
         return Running.untilStopped(cluster);
+    }
+
+    private void checkPorts() {
+        Integer first = pgPort;
+        for (int node = 0; first != null && first != 0 && node < nodes; node++) {
+            Addresses.bindable("--pg-port", HOST, Addresses.port("--pg-port", first + node));
+        }
+    }
+
+    /// Too few nodes would wait for a majority for ever. A missing node directory is fine: it is rebuilt.
+    private void checkDirectory() {
+        int stored =
+                IntStream.rangeClosed(1, NODES_MAX)
+                        .filter(node -> Files.isDirectory(data.resolve("n" + node + "/raft")))
+                        .max()
+                        .orElse(0);
+        if (stored == 0 && Files.isDirectory(data.resolve("raft"))) {
+            throw new IllegalStateException(
+                    data + " holds the data of one node; run it with `quorate node`");
+        }
+        if (nodes < stored) {
+            String problem =
+                    "%s holds a cluster of %d nodes; start it with --nodes %d"
+                            .formatted(data, stored, stored);
+            if (2 * nodes <= Math.min(stored, PlacementConfig.STANDARD.replicas())) {
+                throw new IllegalStateException(problem);
+            }
+            LoggerFactory.getLogger(StartCommand.class).warn("{}", problem);
+        }
     }
 
     private void report(List<Integer> ports) {

@@ -1,6 +1,8 @@
 package io.quorate.server.demo;
 
+import io.quorate.common.env.NodeId;
 import io.quorate.server.demo.TransferLog.Fate;
+import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
 import java.io.IOException;
@@ -84,6 +86,12 @@ public final class BankDemo {
     /// Sound nodes make the tables, then broken nodes take over their data: it is the transfers that
     /// are to be damaged, not the catalog.
     private Verdict runBroken(Path data, PlantedFault fault) throws SQLException {
+        for (int index = 0; index < config.nodes(); index++) {
+            FaultInjectionMarker.require(
+                    config.killEverySeconds() > 0
+                            ? NodeProcesses.directoryOf(data, index)
+                            : data.resolve(new NodeId(index + 1).toString()));
+        }
         try (BankCluster sound = openCluster(data, null)) {
             createBank(sound);
         }

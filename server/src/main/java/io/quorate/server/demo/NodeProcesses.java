@@ -182,6 +182,10 @@ public final class NodeProcesses implements BankCluster {
 
     /// Where the node keeps its data.
     public Path directoryOf(int index) {
+        return directoryOf(data, index);
+    }
+
+    static Path directoryOf(Path data, int index) {
         return data.resolve("node-" + (index + 1));
     }
 

@@ -78,7 +78,7 @@ public final class LocalCluster implements AutoCloseable {
             if (e.getCause() instanceof QuorateException refused) {
                 throw refused;
             }
-            throw new IllegalStateException("a node does not open", e.getCause());
+            throw new IllegalStateException("a node does not open: " + e.getCause(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while nodes open", e);

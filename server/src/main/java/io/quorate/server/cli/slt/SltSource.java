@@ -5,6 +5,7 @@ import java.io.Reader;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,8 @@ final class SltSource implements AutoCloseable {
                 addAllBelow(archive.getPath("/"));
             } else if (Files.isDirectory(path)) {
                 addAllBelow(path);
+            } else if (Files.notExists(path)) {
+                throw new NoSuchFileException(name);
             } else {
                 scripts.add(new Script(name, path));
             }

@@ -1,0 +1,80 @@
+package io.quorate.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Ordinary errors on the command line end in one line and status 1, before any data is created.
+@Timeout(60)
+final class CommandErrorsTest {
+    private static final String NODE = "node --data DIR --id 1 ";
+    private static final String ALONE = NODE + "--peers 1=127.0.0.1:0 ";
+    @TempDir private Path directory;
+
+    @Test
+    void takenPortsAreNamed() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = taken.getLocalPort();
+            assertThat(error(ALONE + "--pg-port 0 --listen 127.0.0.1:" + port))
+                    .contains(":" + port, "--listen");
+            assertThat(error(ALONE + "--listen 127.0.0.1:0 --pg-port " + port))
+                    .contains(":" + port, "--pg-port");
+            assertThat(error("start --data DIR --pg-port " + port))
+                    .contains(":" + port, "--pg-port");
+        }
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void invalidValuesAreNamed() {
+        String node = NODE + "--listen 127.0.0.1:0 --pg-port 0 --peers ";
+        assertThat(error(node.replace("--id 1", "--id 0") + "1=127.0.0.1:0")).contains("--id");
+        assertThat(error(node + "1=127.0.0.1:0,1=localhost:0")).contains("node 1 twice");
+        assertThat(error(node + "1=127.0.0.1:0,2=127.0.0.1:0")).contains("two nodes");
+        assertThat(error(node + "1=127.0.0.1")).contains("host:port");
+        assertThat(error(node + "1=127.0.0.1:70000")).contains("0 to 65535");
+        assertThat(error("start --data DIR --pg-port 70000")).contains("--pg-port is 0 to 65535");
+        assertThat(error("slt --url nonsense DIR")).contains("no address like postgresql://");
+        assertThat(error("slt --url nonsense DIR/none.test")).contains("none.test: no such file");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void startRefusesDataThatItCannotServe() throws IOException {
+        Files.createDirectories(directory.resolve("n3/raft"));
+        assertThat(error("start --data DIR --pg-port 0 --nodes 1")).contains("--nodes 3");
+        assertThat(error("start --data DIR/n3 --pg-port 0")).contains("quorate node");
+    }
+
+    @Test
+    void breakNeedsADirectoryCreatedWithIt() throws IOException {
+        Files.createDirectories(directory.resolve("raft"));
+        Files.createDirectories(directory.resolve("n1/raft"));
+        assertThat(error(ALONE + "--listen 127.0.0.1:0 --pg-port 0 --break read-latest"))
+                .contains("was not created with it");
+        assertThat(error("demo bank --data DIR --break read-latest"))
+                .contains("was not created with it");
+    }
+
+    private String error(String command) {
+        StringWriter err = new StringWriter();
+        String[] arguments =
+                Arrays.stream(command.split(" "))
+                        .map(word -> word.replace("DIR", directory.toString()))
+                        .toArray(String[]::new);
+        assertThat(QuorateCommand.commandLine().setErr(new PrintWriter(err)).execute(arguments))
+                .isEqualTo(1);
+        assertThat(err.toString()).startsWith("quorate: ").hasLineCount(1);
+        return err.toString();
+    }
+}
