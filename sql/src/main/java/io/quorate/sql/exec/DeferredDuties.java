@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Deferral;
@@ -7,33 +8,70 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction owes to its deferred constraints, and which those are. Owed since a statement, looked
 /// into when the transaction commits or SET CONSTRAINTS … IMMEDIATE asks for it; by then rows may have
 /// changed again, and only what is left of them counts. For one thread.
 public final class DeferredDuties {
-    private final List<KeyDuties.Duty> owed = new ArrayList<>();
+    /// Marks share a prefix of this list, so checks are removed by replacing it.
+    private List<KeyDuties.Duty> owed = new ArrayList<>();
+
+    /// The keys of the referring rows among the first `indexed` pending checks.
+    private final Set<ByteSlice> referringKeys = new TreeSet<>();
+
+    private int indexed;
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
 
     /// What was owed and said at one moment.
-    public record Mark(int owed, @Nullable Boolean allDeferred, Map<Long, Boolean> deferred) {}
+    public static final class Mark {
+        private final List<KeyDuties.Duty> owed;
+        private final int count;
+        private final @Nullable Boolean allDeferred;
+        private final Map<Long, Boolean> deferred;
+
+        private Mark(DeferredDuties of) {
+            owed = of.owed;
+            count = owed.size();
+            allDeferred = of.allDeferred;
+            deferred = of.deferred;
+        }
+    }
 
     public Mark mark() {
-        return new Mark(owed.size(), allDeferred, deferred);
+        return new Mark(this);
     }
 
     public void rollbackTo(Mark mark) {
-        owed.subList(mark.owed(), owed.size()).clear();
-        allDeferred = mark.allDeferred();
-        deferred = mark.deferred();
+        mark.owed.subList(mark.count, mark.owed.size()).clear();
+        replace(mark.owed);
+        allDeferred = mark.allDeferred;
+        deferred = mark.deferred;
+    }
+
+    private void replace(List<KeyDuties.Duty> pending) {
+        owed = pending;
+        referringKeys.clear();
+        indexed = 0;
+    }
+
+    /// Whether a foreign key check is pending for the row with this key.
+    boolean hasReferringRow(ByteSlice rowKey) {
+        for (; indexed < owed.size(); indexed++) {
+            if (owed.get(indexed) instanceof KeyDuties.Referring row) {
+                referringKeys.add(row.rowKey());
+            }
+        }
+        return referringKeys.contains(rowKey);
     }
 
     /// The transaction is over.
     public void clear() {
-        owed.clear();
+        replace(new ArrayList<>());
         allDeferred = null;
         deferred = Map.of();
     }
@@ -62,7 +100,7 @@ public final class DeferredDuties {
         deferred = said;
     }
 
-    private boolean isDeferred(KeyDuties.Duty duty) {
+    boolean isDeferred(KeyDuties.Duty duty) {
         Deferral deferral = duty.deferral();
         Boolean said = deferred.getOrDefault(duty.constraintOid(), allDeferred);
         return deferral.isDeferrable()
@@ -88,9 +126,11 @@ public final class DeferredDuties {
     /// Looks into what is owed to constraints that are not deferred any more.
     public void checkImmediate(ExecutionContext context) {
         check(owed.stream().filter(duty -> !isDeferred(duty)).toList(), context);
+        if (!owed.stream().allMatch(this::isDeferred)) {
+            replace(new ArrayList<>(owed.stream().filter(this::isDeferred).toList()));
+        }
     }
 
-    /// What was looked into stays here: a rollback to a savepoint may bring the violation back.
     private static void check(List<KeyDuties.Duty> duties, ExecutionContext context) {
         KeyDuties now = new KeyDuties();
         duties.forEach(now::add);

@@ -25,6 +25,9 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement owes to foreign keys, gathered while it writes and done at its end, as SQL has it:
@@ -53,7 +56,7 @@ final class KeyDuties {
     }
 
     /// A row that refers to another.
-    private record Referring(
+    record Referring(
             PlanNode.ChangedTable table,
             TableKeys.Reference reference,
             ByteSlice rowKey,
@@ -116,6 +119,9 @@ final class KeyDuties {
     private final Deque<Gone> gone = new ArrayDeque<>();
     private final Deque<Distinct> distinct = new ArrayDeque<>();
 
+    /// The row keys of `referring`; built when a row first moves to another key.
+    private @Nullable Set<ByteSlice> referringKeys;
+
     void add(Duty duty) {
         switch (duty) {
             case Referring each -> referring.add(each);
@@ -146,13 +152,17 @@ final class KeyDuties {
     }
 
     void updated(
+            @Nullable DeferredDuties deferred,
             PlanNode.ChangedTable table,
+            ByteSlice oldKey,
             ByteSlice newKey,
             @Nullable Object[] oldRow,
             @Nullable Object[] newRow) {
         TableDescriptor descriptor = table.rows().table();
         for (TableKeys.Reference reference : table.keys().references()) {
-            if (differ(descriptor, oldRow, newRow, reference.positions())) {
+            // A pending check finds its row by key, so it has to follow a row that moves.
+            if (differ(descriptor, oldRow, newRow, reference.positions())
+                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey, deferred))) {
                 refer(table, reference, newKey, newRow);
             }
         }
@@ -162,6 +172,17 @@ final class KeyDuties {
                 gone.add(new Gone(table, dependent, oldRow, newRow));
             }
         }
+    }
+
+    private boolean hasPendingCheck(ByteSlice rowKey, @Nullable DeferredDuties deferred) {
+        if (referringKeys == null) {
+            referringKeys =
+                    referring.stream()
+                            .map(Referring::rowKey)
+                            .collect(Collectors.toCollection(TreeSet::new));
+        }
+        return referringKeys.contains(rowKey)
+                || (deferred != null && deferred.hasReferringRow(rowKey));
     }
 
     private void refer(
@@ -175,6 +196,9 @@ final class KeyDuties {
         }
         if (nulls == 0) {
             referring.add(new Referring(table, reference, rowKey, row));
+            if (referringKeys != null) {
+                referringKeys.add(rowKey);
+            }
         } else if (reference.key().full() && nulls < reference.positions().length) {
             throw violation(table, reference)
                     .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
@@ -218,11 +242,26 @@ final class KeyDuties {
         }
         // Keys that were inserted are locked as such first, or their locks would pass for these.
         frame.context().transaction().endStatement();
+        List<Gone> checkedLast = new ArrayList<>();
+        DeferredDuties later = frame.context().deferred();
         while (!gone.isEmpty()) {
             Cancellation.check();
-            handle(gone.remove(), frame);
+            Gone next = gone.remove();
+            // Cascades add checks of their own, which may be deferred too.
+            if (later != null
+                    ? later.isDeferred(next)
+                    : next.deferral() == Deferral.INITIALLY_DEFERRED) {
+                checkedLast.add(next);
+            } else {
+                handle(next, next.action(), frame);
+            }
         }
+        gone.addAll(checkedLast);
         putOff(frame);
+        while (!gone.isEmpty()) {
+            Cancellation.check();
+            handle(gone.remove(), Action.NO_ACTION, frame);
+        }
         frame.context().transaction().endStatement();
         lookUp(frame);
         lookForDuplicates(frame);
@@ -260,9 +299,9 @@ final class KeyDuties {
         return referring.size() + gone.size() + distinct.size();
     }
 
-    private void handle(Gone change, Frame frame) {
+    private void handle(Gone change, Action action, Frame frame) {
         TableKeys.Dependent dependent = change.dependent();
-        Action action = change.action();
+
         ByteSlice key = keyOf(change);
         Transaction transaction = frame.context().transaction();
         if (!dependent.index().primary()) {
@@ -284,6 +323,10 @@ final class KeyDuties {
                 }
                 case CASCADE, SET_NULL, SET_DEFAULT -> follow(change, action, targets, frame);
             }
+        }
+        if (action == Action.SET_DEFAULT) {
+            // The default may be the very key that is gone.
+            handle(change, Action.NO_ACTION, frame);
         }
     }
 
@@ -364,10 +407,10 @@ final class KeyDuties {
 
     /// Finds and locks what the new rows refer to, many keys at once.
     private void lookUp(Frame frame) {
-        Map<ByteSlice, Referring> wanted = new LinkedHashMap<>();
+        Map<ByteSlice, List<Referring>> wanted = new LinkedHashMap<>();
         while (!referring.isEmpty()) {
             Referring next = referring.remove();
-            wanted.putIfAbsent(keyOf(next, frame), next);
+            wanted.computeIfAbsent(keyOf(next, frame), _ -> new ArrayList<>(1)).add(next);
             if (wanted.size() == LOCK_BATCH_KEYS) {
                 lock(wanted, frame);
                 wanted.clear();
@@ -385,7 +428,7 @@ final class KeyDuties {
         return reference.referenced().prefix(reference.index(), values);
     }
 
-    private static void lock(Map<ByteSlice, Referring> wanted, Frame frame) {
+    private static void lock(Map<ByteSlice, List<Referring>> wanted, Frame frame) {
         if (wanted.isEmpty()) {
             return;
         }
@@ -394,9 +437,13 @@ final class KeyDuties {
         Transaction transaction = frame.context().transaction();
         List<LockedRow> locked = transaction.lock(keys, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
-            Referring row = wanted.get(keys.get(i));
-            if (locked.get(i).value() == null && row != null && isThere(row, transaction)) {
-                throw notPresent(row, frame);
+            if (locked.get(i).value() != null) {
+                continue;
+            }
+            for (Referring row : wanted.getOrDefault(keys.get(i), List.of())) {
+                if (isThere(row, transaction)) {
+                    throw notPresent(row, frame);
+                }
             }
         }
     }

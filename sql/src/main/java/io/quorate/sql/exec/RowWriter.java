@@ -228,7 +228,7 @@ final class RowWriter {
                 transaction.put(newEntry.key(), newEntry.value());
             }
         }
-        duties.updated(changed, newKey, oldRow, newRow);
+        duties.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
     }
 
     private void writeEntry(IndexDescriptor index, IndexEntry entry, @Nullable Object[] row) {
