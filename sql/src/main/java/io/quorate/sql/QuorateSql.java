@@ -5,11 +5,13 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.bind.Binder;
@@ -53,6 +55,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final TemporaryFiles files;
     private final ClusterStages stages;
     private final Services services;
+    private final ConnectionSlots slots;
     private final AtomicInteger sessionsOpened = new AtomicInteger();
     private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
 
@@ -77,6 +80,28 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                 processors);
     }
 
+    /// An engine whose clients have the given limits.
+    public QuorateSql(
+            Env env,
+            TransactionManager transactions,
+            TimestampOracle oracle,
+            ClusterMeta meta,
+            RegionClient regions,
+            int nodes,
+            int processors,
+            ClientLimits limits) {
+        this(
+                env,
+                transactions,
+                oracle,
+                meta,
+                regions,
+                new Planner(),
+                NodeMemory.ofHeap(nodes, limits.heap()),
+                processors,
+                limits);
+    }
+
     /// An engine that plans as it is told.
     ///
     /// @param memory what its queries may hold together
@@ -90,6 +115,28 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             Planner planner,
             NodeMemory memory,
             int processors) {
+        this(
+                env,
+                transactions,
+                oracle,
+                meta,
+                regions,
+                planner,
+                memory,
+                processors,
+                ClientLimits.of(memory.heap()));
+    }
+
+    private QuorateSql(
+            Env env,
+            TransactionManager transactions,
+            TimestampOracle oracle,
+            ClusterMeta meta,
+            RegionClient regions,
+            Planner planner,
+            NodeMemory memory,
+            int processors,
+            ClientLimits limits) {
         this.env = env;
         this.nodes = meta.nodes();
         Functions functions = Functions.builtin();
@@ -99,6 +146,9 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         env, transactions, oracle, meta, new CatalogStore(system.views()));
         files = new TemporaryFiles(env.disk(), env.metrics());
         env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
+        env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
+        env.metrics().gauge("quorate_sql_total_memory_bytes", limits.heap().total()::heldBytes);
+        slots = new ConnectionSlots(limits);
         stages =
                 new ClusterStages(
                         env, transactions, regions, nodes, functions, memory, files, processors);
@@ -112,10 +162,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         new StatisticsKeeper(env, schemas),
                         new Binder(functions),
                         planner,
-                        new PlanCache(),
+                        new PlanCache(limits.heap().planCacheBytesMax()),
                         system.functions(),
                         DATABASE,
                         memory,
+                        limits,
                         files,
                         stages,
                         new ClusterSessions(env, nodes, new OwnSessions()));
@@ -160,7 +211,17 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     /// What the regions of a node run for the SQL engines of the cluster.
     public static RowPrograms programs() {
-        return RowClosures.programs(Functions.builtin());
+        return programs(HeapBudget.ofThisProcess());
+    }
+
+    /// @param heap counts the values that they compute
+    public static RowPrograms programs(HeapBudget heap) {
+        return RowClosures.programs(Functions.builtin(), heap.clients());
+    }
+
+    @Override
+    public ClientLimits limits() {
+        return services.limits();
     }
 
     /// Deletes what queries of an earlier process left, and begins to keep the schema and its lease.
@@ -183,16 +244,26 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                     ErrorCode.INVALID_CATALOG_NAME, "database \"" + database + "\" does not exist");
         }
         int processId = ClusterSessions.processId(env.node(), sessionsOpened.incrementAndGet());
-        SqlSession session =
-                new SqlSession(
-                        services,
-                        user,
-                        processId,
-                        settings,
-                        client,
-                        () -> sessions.remove(processId));
-        sessions.put(processId, session);
-        return session;
+        slots.acquire();
+        try {
+            SqlSession session =
+                    new SqlSession(
+                            services,
+                            user,
+                            processId,
+                            settings,
+                            client,
+                            () -> {
+                                if (sessions.remove(processId) != null) {
+                                    slots.release();
+                                }
+                            });
+            sessions.put(processId, session);
+            return session;
+        } catch (RuntimeException | Error refused) {
+            slots.release();
+            throw refused;
+        }
     }
 
     /// Stops keeping the lease; open sessions end with their connections.

@@ -302,6 +302,7 @@ final class PercolatorTransaction implements Transaction {
             boolean newest,
             WaitPolicy wait,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
+        keys.forEach(buffer::countLock);
         TransactionAge running = age();
         LockRequest request =
                 new LockRequest(
@@ -333,6 +334,7 @@ final class PercolatorTransaction implements Transaction {
 
     private void note(ByteSlice key) {
         if (noted.get(key, NOT_NOTED) == NOT_NOTED) {
+            buffer.countLock(key);
             noted.put(key, readTimestamp().value());
         }
     }

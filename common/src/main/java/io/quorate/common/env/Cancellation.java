@@ -2,6 +2,7 @@ package io.quorate.common.env;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -132,14 +133,15 @@ public final class Cancellation {
                             try {
                                 body.run();
                                 end.complete(Optional.empty());
-                            } catch (QuorateException failure) {
-                                end.complete(Optional.of(failure));
-                            } catch (RuntimeException | Error broken) {
-                                end.complete(
-                                        Optional.of(
-                                                new IllegalStateException(
-                                                        name + " broke off", broken)));
-                                throw broken;
+                            } catch (RuntimeException | Error failure) {
+                                end.complete(Optional.of(InternalErrors.ofStatement(failure)));
+                            } finally {
+                                if (!end.isDone()) {
+                                    end.complete(
+                                            Optional.of(
+                                                    new IllegalStateException(
+                                                            name + " stopped the node")));
+                                }
                             }
                         });
         Optional<RuntimeException> failure = end.awaitUnlessCancelled();

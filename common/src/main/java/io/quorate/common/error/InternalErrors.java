@@ -1,6 +1,8 @@
 package io.quorate.common.error;
 
 import io.quorate.common.check.InvariantBroken;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,27 @@ public final class InternalErrors {
                         ErrorCode.INTERNAL_ERROR, "internal error: " + failure, failure);
             }
         };
+    }
+
+    /// False for what a statement may run into by itself.
+    public static boolean isBug(Throwable failure) {
+        return !(failure instanceof QuorateException || failure instanceof StackOverflowError);
+    }
+
+    /// Describes a bug for the gateway, which logs it once however many parts of the query met it. Rethrows a
+    /// [fatal][#rethrowIfFatal] failure.
+    public static String trace(Throwable failure) {
+        rethrowIfFatal(failure);
+        StringWriter text = new StringWriter();
+        failure.printStackTrace(new PrintWriter(text));
+        return text.toString();
+    }
+
+    /// What the gateway throws for a [#trace].
+    public static RuntimeException ofTrace(String trace) {
+        return new IllegalStateException(
+                "a part of the query failed: " + trace.lines().findFirst().orElse(""),
+                new RuntimeException(trace));
     }
 
     /// Lets a broken invariant of replicated or stored state travel on to the end of its thread, which stops the node.

@@ -12,16 +12,19 @@ public final class StatementMemory {
     /// Values and rows below this size are not counted.
     public static final int LARGE_BYTES = 8 << 10;
 
+    /// The bound, planned and compiled forms of a simple expression.
+    public static final int EXPRESSION_BYTES = 128;
+
     private static final ScopedValue<StatementMemory> CURRENT = ScopedValue.newInstance();
 
+    private final Reservation syntax;
     private final Reservation plan;
-    private final Reservation constants;
     private final Reservation peak;
     private long pinnedBytes;
 
     public StatementMemory(MemoryAccount account) {
-        plan = account.open("the statement");
-        constants = account.open("the statement's constants");
+        syntax = account.open("the statement");
+        plan = account.open("the statement's plan");
         peak = account.open("a row or value");
     }
 
@@ -35,17 +38,24 @@ public final class StatementMemory {
         }
     }
 
-    /// The syntax tree and the plan.
+    /// The tokens and the syntax tree of the text that was sent.
+    public Reservation syntax() {
+        return syntax;
+    }
+
+    /// Bound expressions, their compiled forms and folded constants.
     public Reservation plan() {
         return plan;
     }
 
-    public Reservation constants() {
-        return constants;
-    }
-
     public long peakBytes() {
         return peak.bytes();
+    }
+
+    public static void addToSyntax(long bytes) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().syntax.grow(bytes);
+        }
     }
 
     public static void addToPlan(long bytes) {
@@ -54,25 +64,24 @@ public final class StatementMemory {
         }
     }
 
-    public static void addConstant(long bytes) {
-        if (CURRENT.isBound()) {
-            CURRENT.get().constants.grow(bytes);
-        }
+    /// What was added to the current plan so far.
+    public static long planBytes() {
+        return CURRENT.isBound() ? CURRENT.get().plan.bytes() : 0;
     }
 
     /// The statement needs this much for a moment, on top of what is pinned.
     public static void need(long bytes) {
         if (bytes >= LARGE_BYTES && CURRENT.isBound()) {
-            StatementMemory memory = CURRENT.get();
-            memory.peak.growTo(memory.pinnedBytes + bytes);
+            CURRENT.get().raisePeak(bytes);
         }
     }
 
     /// A value stays alive while others are computed, until [#unpin].
     public static void pin(long bytes) {
         if (CURRENT.isBound()) {
-            need(bytes);
-            CURRENT.get().pinnedBytes += bytes;
+            StatementMemory memory = CURRENT.get();
+            memory.raisePeak(bytes);
+            memory.pinnedBytes += bytes;
         }
     }
 
@@ -80,5 +89,9 @@ public final class StatementMemory {
         if (bytes > 0 && CURRENT.isBound()) {
             CURRENT.get().pinnedBytes -= bytes;
         }
+    }
+
+    private void raisePeak(long bytes) {
+        peak.growTo(pinnedBytes + bytes);
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.StorageEngines;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.ClientLimits;
 import io.quorate.tso.TsoNode;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageCollection;
@@ -45,6 +46,18 @@ public final class QuorateNode implements AutoCloseable {
     /// @param heap what it may take of it
     public QuorateNode(
             Env machine, long clusterId, List<NodeId> nodes, NodeFaults faults, SharedHeap heap) {
+        this(machine, clusterId, nodes, faults, heap, heap.budget().connectionsMax());
+    }
+
+    /// @param connectionsMax `max_connections`
+    public QuorateNode(
+            Env machine,
+            long clusterId,
+            List<NodeId> nodes,
+            NodeFaults faults,
+            SharedHeap heap,
+            int connectionsMax) {
+        ClientLimits limits = new ClientLimits(heap.budget(), connectionsMax);
         PlacementConfig placement = PlacementConfig.STANDARD;
         Founding founding = Founding.await(machine, nodes, placement.replicas());
         env = founding.env();
@@ -61,7 +74,7 @@ public final class QuorateNode implements AutoCloseable {
                         tso.oracle(),
                         RegionStoreOptions.of(heap.nodes()),
                         faults.region(),
-                        QuorateSql.programs());
+                        QuorateSql.programs(heap.budget()));
         regions.bootstrap(founding.firstVoters());
         regions.start();
         raft.keepMembers(nodes, placement);
@@ -82,7 +95,8 @@ public final class QuorateNode implements AutoCloseable {
                         tso.meta(),
                         router,
                         heap.nodes(),
-                        Runtime.getRuntime().availableProcessors() / heap.nodes());
+                        Runtime.getRuntime().availableProcessors() / heap.nodes(),
+                        limits);
         sql.start();
         garbageCollection =
                 transactions.collectGarbage(nodes, GarbageConfig.STANDARD, sql.graveyard());

@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.txn.api.WriteMemory;
 
 /// The heap of this process.
@@ -9,5 +10,9 @@ import io.quorate.txn.api.WriteMemory;
 public record SharedHeap(int nodes, WriteMemory writes) {
     public static SharedHeap of(int nodes) {
         return new SharedHeap(nodes, WriteMemory.ofHeap());
+    }
+
+    public HeapBudget budget() {
+        return writes.heap();
     }
 }

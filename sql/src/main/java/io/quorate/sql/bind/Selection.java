@@ -1,6 +1,7 @@
 package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
@@ -87,6 +88,7 @@ final class Selection {
     private static List<Output> star(Expression.Star star, ExpressionBinder expressions) {
         List<Output> outputs = new ArrayList<>();
         for (Scope.Column column : columnsOf(star, expressions.scope())) {
+            StatementMemory.addToPlan(2 * StatementMemory.EXPRESSION_BYTES);
             Expr expr = expressions.placed(column, star.position());
             outputs.add(
                     new Output(

@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
 public sealed interface KnownPlan {
     PhysicalPlan plan();
 
+    /// About what the plan takes on the heap.
+    long bytes();
+
     /// The values for the plan's parameters. Throws what a type refuses a literal with.
     ///
     /// @param text as it was when the plan was found
     @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format);
 
     /// For one text alone.
-    record OfText(PhysicalPlan plan) implements KnownPlan {
+    record OfText(PhysicalPlan plan, long bytes) implements KnownPlan {
         private static final @Nullable Object[] NO_LITERALS = {};
 
         @Override
@@ -26,7 +29,7 @@ public sealed interface KnownPlan {
     }
 
     /// For all texts that differ in some literals only, which are its parameters.
-    record OfShape(PhysicalPlan plan, @Nullable Hole[] holes) implements KnownPlan {
+    record OfShape(PhysicalPlan plan, @Nullable Hole[] holes, long bytes) implements KnownPlan {
         @Override
         public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
             return text.values(holes, format);

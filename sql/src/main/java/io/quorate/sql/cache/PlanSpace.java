@@ -2,12 +2,14 @@ package io.quorate.sql.cache;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.bind.OpenLiterals;
 import io.quorate.sql.bind.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.PhysicalPlan;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The plans that were made for one schema and search path. For all sessions that have both.
@@ -15,12 +17,24 @@ public final class PlanSpace {
     private static final int PLANS_MAX = 1024;
     private static final int SHAPES_MAX = 4096;
 
+    /// A plan without its expressions.
+    private static final int PLAN_BYTES = 2 << 10;
+
+    /// Larger plans, such as those with large folded constants, are not cached.
+    private static final int PLAN_BYTES_MAX = 1 << 20;
+
+    private static final int KEY_BYTES = 128;
+
+    private final LongConsumer added;
+    private volatile boolean isRetired;
     private final Schema schema;
     private final List<String> searchPath;
     private final RecentMap<String, KnownPlan> byText = new RecentMap<>(PLANS_MAX);
     private final RecentMap<TextKey, Shape> shapes = new RecentMap<>(SHAPES_MAX);
 
-    PlanSpace(Schema schema, List<String> searchPath) {
+    /// @param added is told the bytes of each entry before it is added
+    PlanSpace(Schema schema, List<String> searchPath, LongConsumer added) {
+        this.added = added;
         this.schema = schema;
         this.searchPath = searchPath;
     }
@@ -31,7 +45,8 @@ public final class PlanSpace {
 
     public boolean isFor(Schema wantedSchema, List<String> wantedPath) {
         // The path of a session stays the same object while nothing changes.
-        return schema == wantedSchema
+        return !isRetired
+                && schema == wantedSchema
                 && (searchPath == wantedPath || searchPath.equals(wantedPath));
     }
 
@@ -66,10 +81,11 @@ public final class PlanSpace {
         }
         Shape shape = shapes.get(text.rest());
         if (shape == null) {
+            added.accept(KEY_BYTES + 2L * sql.length());
             shapes.put(text.rest().copy(), new Shape.Seen());
         } else if (shape instanceof Shape.Refused) {
             learnSame(sql, plan, literals);
-        } else {
+        } else if (admits(sql)) {
             shapes.put(text.rest().copy(), opened(shape, text, plan, planner));
         }
     }
@@ -83,9 +99,33 @@ public final class PlanSpace {
     ///
     /// @param key the text, or one that no text is equal to
     public void learnSame(String key, PhysicalPlan plan, OpenLiterals literals) {
-        if (!literals.readsSession() && key.length() <= StatementText.LENGTH_MAX) {
-            byText.put(key, new KnownPlan.OfText(plan));
+        if (!literals.readsSession() && key.length() <= StatementText.LENGTH_MAX && admits(key)) {
+            byText.put(key, new KnownPlan.OfText(plan, planBytes()));
         }
+    }
+
+    void clear() {
+        byText.clear();
+        shapes.clear();
+    }
+
+    /// The cache no longer counts this space; sessions look for another.
+    void retire() {
+        isRetired = true;
+    }
+
+    private boolean admits(String key) {
+        long bytes = planBytes();
+        if (bytes > PLAN_BYTES_MAX) {
+            return false;
+        }
+        added.accept(bytes + KEY_BYTES + 2L * key.length());
+        return true;
+    }
+
+    /// Of the plan that this thread made last.
+    public static long planBytes() {
+        return PLAN_BYTES + StatementMemory.planBytes();
     }
 
     private static Shape opened(
@@ -112,7 +152,10 @@ public final class PlanSpace {
                 || !open.columns().equals(plan.columns())) {
             return new Shape.Refused();
         }
-        known.plans().put(text.closedTexts(holes).copy(), new KnownPlan.OfShape(open, holes));
+        known.plans()
+                .put(
+                        text.closedTexts(holes).copy(),
+                        new KnownPlan.OfShape(open, holes, planBytes()));
         return known;
     }
 }

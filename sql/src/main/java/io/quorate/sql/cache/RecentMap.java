@@ -37,6 +37,11 @@ final class RecentMap<K, V> {
         }
     }
 
+    synchronized void clear() {
+        older = new ConcurrentHashMap<>();
+        newer = new ConcurrentHashMap<>();
+    }
+
     private synchronized void turn() {
         if (newer.size() > halfMax) {
             older = newer;

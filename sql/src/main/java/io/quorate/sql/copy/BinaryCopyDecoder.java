@@ -2,6 +2,7 @@ package io.quorate.sql.copy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.util.ArrayList;
@@ -19,6 +20,10 @@ public final class BinaryCopyDecoder implements CopyReader {
     private final int columns;
     private final Consumer<List<@Nullable ByteSlice>> rows;
     private ByteSlice pending = ByteSlice.EMPTY;
+
+    /// Has `pending` while a row spans chunks. Only appended to, since fields are views of it.
+    private @Nullable ByteWriter collected;
+
     private boolean headerRead;
     private boolean ended;
     private long rowNumber;
@@ -31,7 +36,7 @@ public final class BinaryCopyDecoder implements CopyReader {
 
     @Override
     public void data(ByteSlice piece) {
-        pending = pending.isEmpty() ? piece : pending.concat(piece);
+        pending = pending.isEmpty() ? piece : collect(piece);
         int taken = headerRead ? 0 : header();
         headerRead |= taken > 0;
         while (headerRead && !ended) {
@@ -42,9 +47,24 @@ public final class BinaryCopyDecoder implements CopyReader {
             taken += length;
         }
         pending = pending.slice(taken);
+        if (taken > 0) {
+            collected = null;
+        }
         if (ended && !pending.isEmpty()) {
             throw bad("received copy data after EOF marker");
         }
+    }
+
+    private ByteSlice collect(ByteSlice piece) {
+        CopyRowSize.count(pending.length());
+        ByteWriter all = collected;
+        if (all == null) {
+            all = new ByteWriter(pending.length() + piece.length());
+            all.putRaw(pending);
+            collected = all;
+        }
+        all.putRaw(piece);
+        return ByteSlice.wrap(all.backingArray(), 0, all.length());
     }
 
     /// Its length, 0 while it is incomplete.

@@ -3,6 +3,7 @@ package io.quorate.sql.copy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.ValueSize;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -39,6 +40,7 @@ public final class CopyDecoder implements CopyReader {
 
     @Override
     public void data(ByteSlice piece) {
+        CopyRowSize.count(line.size());
         int at = 0;
         while (at < piece.length()) {
             int end = isAtLineStart() ? endOfPlainLine(piece, at) : -1;
@@ -204,6 +206,7 @@ public final class CopyDecoder implements CopyReader {
         for (int i = 0; i <= text.length(); i++) {
             if (i == text.length() || text.charAt(i) == options.delimiter()) {
                 String raw = text.substring(start, i);
+                ValueSize.checkElements(fields.size());
                 fields.add(raw.equals(options.nullText()) ? null : unescape(raw));
                 start = i + 1;
             } else if (text.charAt(i) == '\\') {
@@ -283,6 +286,7 @@ public final class CopyDecoder implements CopyReader {
                 everQuoted = true;
             } else if (c == options.delimiter()) {
                 String value = field.toString();
+                ValueSize.checkElements(fields.size());
                 fields.add(!everQuoted && value.equals(options.nullText()) ? null : value);
                 field.setLength(0);
                 everQuoted = false;

@@ -3,7 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayDeque;
@@ -27,7 +27,7 @@ final class Pieces implements RowTarget {
     private @Nullable Transaction piece;
 
     /// @param failure null if it was committed
-    private record Ended(@Nullable QuorateException failure) {}
+    private record Ended(@Nullable Throwable failure) {}
 
     Pieces(SchemaManager manager) {
         this.manager = manager;
@@ -84,22 +84,22 @@ final class Pieces implements RowTarget {
                         Cancellation.shared(
                                 manager.env(),
                                 () -> {
-                                    QuorateException failure = null;
                                     try {
                                         full.commit(Timestamp.MAX);
-                                    } catch (QuorateException refused) {
-                                        failure = refused;
-                                    } finally {
+                                        end.complete(new Ended(null));
+                                    } catch (RuntimeException | Error failure) {
                                         end.complete(new Ended(failure));
+                                        InternalErrors.rethrowIfFatal(failure);
+                                        full.rollback();
                                     }
                                 }));
     }
 
     private void awaitFirst() {
         Promise<Ended> first = Check.present(underWay.pollFirst(), "a piece is under way");
-        QuorateException failure = Cancellation.await(first).failure();
+        Throwable failure = Cancellation.await(first).failure();
         if (failure != null) {
-            throw failure;
+            throw InternalErrors.ofStatement(failure);
         }
     }
 }

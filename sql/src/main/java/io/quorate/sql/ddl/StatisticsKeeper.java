@@ -1,8 +1,10 @@
 package io.quorate.sql.ddl;
 
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnStatistics;
 import io.quorate.sql.catalog.Schema;
@@ -152,6 +154,9 @@ public final class StatisticsKeeper {
             analyze(table, Set.of(), null);
         } catch (QuorateException e) {
             log.info("table is analysed later table={} why={}", table.name(), e.message());
+        } catch (RuntimeException | InvariantBroken failure) {
+            InternalErrors.rethrowIfFatal(failure);
+            log.error("automatic ANALYZE failed table={}", table.name(), failure);
         }
     }
 }

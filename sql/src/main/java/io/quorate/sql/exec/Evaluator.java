@@ -1,5 +1,7 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.type.ValueSize;
 import org.jspecify.annotations.Nullable;
 
 /// A compiled expression. Without state of its own: shared by all runs.
@@ -14,12 +16,36 @@ interface Evaluator {
 
     @Nullable Object[] NO_ROW = new Object[0];
 
-    /// The values of all, over one row.
+    /// The values of all, over one row. Large ones count as statement memory while the rest is computed.
     static @Nullable Object[] all(Evaluator[] evaluators, Frame frame, @Nullable Object[] row) {
         @Nullable Object[] values = new Object[evaluators.length];
-        for (int i = 0; i < evaluators.length; i++) {
-            values[i] = evaluators[i].evaluate(frame, row);
+        long pinnedBytes = 0;
+        long uncountedBytes = 0;
+        try {
+            for (int i = 0; i < evaluators.length; i++) {
+                values[i] = evaluators[i].evaluate(frame, row);
+                uncountedBytes += ValueSize.estimate(values[i]);
+                if (uncountedBytes >= StatementMemory.LARGE_BYTES) {
+                    StatementMemory.pin(uncountedBytes);
+                    pinnedBytes += uncountedBytes;
+                    uncountedBytes = 0;
+                }
+            }
+            return values;
+        } finally {
+            StatementMemory.unpin(pinnedBytes);
         }
-        return values;
+    }
+
+    /// Evaluates while an earlier operand stays alive.
+    default @Nullable Object evaluateBeside(
+            @Nullable Object operand, Frame frame, @Nullable Object[] row) {
+        long bytes = ValueSize.estimate(operand);
+        StatementMemory.pin(bytes);
+        try {
+            return evaluate(frame, row);
+        } finally {
+            StatementMemory.unpin(bytes);
+        }
     }
 }

@@ -2,10 +2,12 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.fragment.PureContext;
+import io.quorate.sql.spill.HeapSize;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ public final class Folding {
     static @Nullable Evaluator tryFold(@Nullable Object value, Coercion coercion) {
         Object folded;
         try {
-            folded = coercion.apply(value, SessionFormat.DEFAULT);
+            folded = counted(coercion.apply(value, SessionFormat.DEFAULT));
         } catch (QuorateException refused) {
             return null;
         }
@@ -38,7 +40,7 @@ public final class Folding {
         Evaluator evaluator = COMPILER.compile(expr).evaluator();
         try {
             Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
-            return new Constant(evaluator.evaluate(frame, Evaluator.NO_ROW), expr.type());
+            return new Constant(counted(evaluator.evaluate(frame, Evaluator.NO_ROW)), expr.type());
         } catch (QuorateException refused) {
             return null;
         }
@@ -53,11 +55,17 @@ public final class Folding {
         List<@Nullable Object> results = new ArrayList<>(values.size());
         for (Object value : values) {
             try {
-                results.add(evaluator.evaluate(frame, new @Nullable Object[] {value}));
+                results.add(counted(evaluator.evaluate(frame, new @Nullable Object[] {value})));
             } catch (QuorateException refused) {
                 results.add(null);
             }
         }
         return results;
+    }
+
+    /// The plan keeps the value.
+    private static @Nullable Object counted(@Nullable Object value) {
+        StatementMemory.addToPlan(HeapSize.of(value));
+        return value;
     }
 }

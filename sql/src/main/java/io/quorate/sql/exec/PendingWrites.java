@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
@@ -16,11 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// A transaction whose writes wait until [#write]: a statement may change rows in several places, and all
 /// of its parts are to see the rows as they were before it.
 final class PendingWrites implements Transaction {
+    /// What a waiting write takes besides its key and value.
+    private static final long WRITE_BYTES = 160;
+
     private final Transaction transaction;
     private final List<Runnable> writes = new ArrayList<>();
     // Looked up by key only; null for what goes.
     private final Map<ByteSlice, @Nullable ByteSlice> values = new HashMap<>();
     private boolean written;
+    private long pinnedBytes;
 
     PendingWrites(Transaction transaction) {
         this.transaction = transaction;
@@ -41,6 +46,8 @@ final class PendingWrites implements Transaction {
         writes.forEach(Runnable::run);
         writes.clear();
         values.clear();
+        StatementMemory.unpin(pinnedBytes);
+        pinnedBytes = 0;
         written = true;
     }
 
@@ -48,6 +55,9 @@ final class PendingWrites implements Transaction {
         if (written) {
             write.run();
         } else {
+            long bytes = WRITE_BYTES + key.length() + (value == null ? 0 : value.length());
+            StatementMemory.pin(bytes);
+            pinnedBytes += bytes;
             values.put(key, value);
             writes.add(write);
         }

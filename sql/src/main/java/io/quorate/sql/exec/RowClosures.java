@@ -1,15 +1,21 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.memory.MemoryPool;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.fragment.FragmentPrograms;
 import io.quorate.sql.fragment.PureContext;
 import io.quorate.sql.fragment.RowFunctions;
 import io.quorate.sql.function.Functions;
+import io.quorate.sql.type.ValueSize;
 
 /// The expressions of fragments, compiled as those of the gateway.
 public final class RowClosures implements RowFunctions {
+    /// The values of a whole batch are alive together; those of this size are counted until it ends.
+    private static final int PINNED_BYTES_MIN = 512;
+
     private final Compiler compiler =
             new Compiler(query -> {
                 throw Check.unreachable("no query travels to a region");
@@ -19,13 +25,20 @@ public final class RowClosures implements RowFunctions {
     private RowClosures() {}
 
     /// What the regions of a node run for SQL.
-    public static RowPrograms programs(Functions functions) {
-        return new FragmentPrograms(functions, RowClosures::new);
+    public static RowPrograms programs(Functions functions, MemoryPool memory) {
+        return new FragmentPrograms(functions, RowClosures::new, memory);
     }
 
     @Override
     public RowFunction compile(Expr expr) {
         Evaluator evaluator = compiler.compile(expr).evaluator();
-        return row -> evaluator.evaluate(frame, row);
+        return row -> {
+            Object value = evaluator.evaluate(frame, row);
+            long bytes = ValueSize.estimate(value);
+            if (bytes >= PINNED_BYTES_MIN) {
+                StatementMemory.pin(bytes);
+            }
+            return value;
+        };
     }
 }

@@ -3,8 +3,10 @@ package io.quorate.sql.exec;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.type.ValueSize;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +36,11 @@ final class RowOperators {
             }
             List<Computed> tuple = node.tuples().get(position++);
             @Nullable Object[] row = new Object[tuple.size()];
+            long bytes = 0;
             for (int i = 0; i < row.length; i++) {
                 row[i] = tuple.get(i).evaluate(frame, Evaluator.NO_ROW);
+                bytes += ValueSize.estimate(row[i]);
+                StatementMemory.need(bytes);
             }
             Cancellation.step();
             return row;

@@ -2,6 +2,7 @@ package io.quorate.sql.fragment;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.memory.MemoryPool;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.function.Functions;
 import java.util.function.Supplier;
@@ -13,9 +14,13 @@ public final class FragmentPrograms implements RowPrograms {
     private final Functions functions;
     private final FragmentCodec codec;
     private final Supplier<RowFunctions> rowFunctions;
+    private final MemoryPool memory;
 
     /// @param rowFunctions made anew for each run
-    public FragmentPrograms(Functions functions, Supplier<RowFunctions> rowFunctions) {
+    /// @param memory for the values that runs compute
+    public FragmentPrograms(
+            Functions functions, Supplier<RowFunctions> rowFunctions, MemoryPool memory) {
+        this.memory = memory;
         this.functions = functions;
         this.codec = new FragmentCodec(functions);
         this.rowFunctions = rowFunctions;
@@ -23,6 +28,10 @@ public final class FragmentPrograms implements RowPrograms {
 
     @Override
     public Run start(ByteSlice program) {
+        return new GuardedRun(() -> open(program));
+    }
+
+    private Run open(ByteSlice program) {
         Fragment fragment;
         try {
             fragment = codec.read(program);
@@ -32,7 +41,7 @@ public final class FragmentPrograms implements RowPrograms {
         }
         return fragment.output() instanceof Fragment.Output.Sample
                 ? new SampleRun(fragment)
-                : new FragmentRun(fragment, functions, rowFunctions.get());
+                : new FragmentRun(fragment, functions, rowFunctions.get(), memory);
     }
 
     /// Looks at nothing and gives up.

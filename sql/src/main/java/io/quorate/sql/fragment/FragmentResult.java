@@ -3,6 +3,7 @@ package io.quorate.sql.fragment;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.vector.Column;
 import io.quorate.sql.vector.ColumnCodec;
@@ -34,6 +35,9 @@ public final class FragmentResult {
     public static @Nullable FragmentResult read(List<SqlType> types, ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         if (in.getByte() == GAVE_UP) {
+            if (in.remaining() > 0) {
+                throw InternalErrors.ofTrace(in.getString());
+            }
             return null;
         }
         long rowsRead = in.getVarLong();
@@ -43,6 +47,14 @@ public final class FragmentResult {
             columns[i] = ColumnCodec.read(types.get(i), count, in);
         }
         return new FragmentResult(rowsRead, count, columns, in);
+    }
+
+    /// The result of a run that met a bug.
+    static ByteSlice failed(String trace) {
+        ByteWriter out = new ByteWriter();
+        out.putByte(GAVE_UP);
+        out.putString(trace);
+        return out.toSlice();
     }
 
     static ByteWriter begin(long rowsRead, Column[] columns, int count) {

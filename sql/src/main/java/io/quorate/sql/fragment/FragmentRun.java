@@ -3,6 +3,9 @@ package io.quorate.sql.fragment;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryPool;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.RowPrograms.Memo;
 import io.quorate.region.api.RowPrograms.Recall;
@@ -29,6 +32,7 @@ final class FragmentRun implements RowPrograms.Run {
     private final List<Kernel> filter;
     private final List<KeySieve> sieves;
     private final Sink sink;
+    private final MemoryPool memory;
     private final int[] selected;
 
     /// Whether the result grows with the size of values.
@@ -58,7 +62,9 @@ final class FragmentRun implements RowPrograms.Run {
         ByteSlice result(long rowsRead);
     }
 
-    FragmentRun(Fragment fragment, Functions functions, RowFunctions rowFunctions) {
+    FragmentRun(
+            Fragment fragment, Functions functions, RowFunctions rowFunctions, MemoryPool memory) {
+        this.memory = memory;
         int capacity = batchRows(fragment);
         selected = new int[capacity];
         sources = fragment.columns();
@@ -164,7 +170,19 @@ final class FragmentRun implements RowPrograms.Run {
         }
     }
 
+    /// Large computed values end the page early, since groups may keep them.
     private boolean finishBatch() {
+        try (MemoryAccount account = new MemoryAccount(memory)) {
+            StatementMemory values = new StatementMemory(account);
+            return values.call(() -> {
+                boolean wantsMore = computeBatch();
+                givenBytes += values.peakBytes();
+                return wantsMore;
+            });
+        }
+    }
+
+    private boolean computeBatch() {
         for (int row = 0; row < batchRows; row++) {
             selected[row] = row;
         }

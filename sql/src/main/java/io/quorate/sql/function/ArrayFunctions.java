@@ -8,6 +8,7 @@ import static io.quorate.sql.function.Args.textAt;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -222,6 +223,7 @@ final class ArrayFunctions {
         if (size > SIZE_MAX) {
             throw tooLarge();
         }
+        StatementMemory.need(size * Long.BYTES);
     }
 
     static QuorateException tooLarge() {
@@ -433,12 +435,14 @@ final class ArrayFunctions {
         List<@Nullable Object> parts = new ArrayList<>();
         if (delimiter == null) {
             checkSize(text.length());
+            ValueSize.checkElements(text.length());
             text.codePoints().forEach(c -> parts.add(Character.toString(c)));
         } else if (!text.isEmpty()) {
             String between = (String) delimiter;
             int start = 0;
             for (int end = indexOf(text, between, 0); end >= 0; ) {
                 parts.add(text.substring(start, end));
+                ValueSize.checkElements(parts.size());
                 checkSize(parts.size());
                 start = end + between.length();
                 end = indexOf(text, between, start);

@@ -7,6 +7,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import java.nio.charset.StandardCharsets;
 
 /// Byte strings by their bits and as patterns.
@@ -74,6 +75,7 @@ final class BytesParts {
         }
         int before = Math.clamp(start - 1, 0, bytes.length());
         int behind = Math.clamp(start - 1 + length, 0, bytes.length());
+        ValueSize.check((long) before + part.length() + bytes.length() - behind);
         return bytes.slice(0, before).concat(part).concat(bytes.slice(behind));
     }
 

@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,16 +65,27 @@ final class PatternFunctions {
 
     /// Keeps the last compiled pattern of one place of call, for most patterns are constants.
     static final class LastPattern {
+        private static final int KEPT_LENGTH_MAX = 256;
+
         private record Compiled(String regex, String flags, Regex compiled) {}
 
         /// Any thread's; a lost update costs a compilation.
         private volatile @Nullable Compiled last;
 
+        /// A long pattern is kept only until the next collection: plans are cached, and do not count it.
+        private volatile WeakReference<Compiled> lastLong = new WeakReference<>(null);
+
         Regex of(String regex, String flags) {
-            Compiled known = last;
+            boolean isLong = regex.length() + flags.length() > KEPT_LENGTH_MAX;
+            Compiled known = isLong ? lastLong.get() : last;
             if (known == null || !known.regex.equals(regex) || !known.flags.equals(flags)) {
+                ValueSize.checkElements(regex.length());
                 known = new Compiled(regex, flags, RegexTranslation.compile(regex, flags));
-                last = known;
+                if (isLong) {
+                    lastLong = new WeakReference<>(known);
+                } else {
+                    last = known;
+                }
             }
             return known.compiled;
         }
@@ -146,6 +158,7 @@ final class PatternFunctions {
         List<SqlArray> rows = new ArrayList<>();
         while (matches.find()) {
             rows.add(groups(matches));
+            ValueSize.checkElements(rows.size() * (3L + matches.groupCount()));
             if (flags.indexOf('g') < 0) {
                 break;
             }
@@ -224,7 +237,7 @@ final class PatternFunctions {
         while (found) {
             seen++;
             if (n == 0 || seen == n) {
-                out.append(text, end, matches.start(0));
+                out.append(text, /* start= */ end, /* end= */ matches.start(0));
                 appendReplacement(out, textAt(a, 2), matches);
                 ValueSize.check(out.length());
                 end = matches.end(0);
@@ -308,6 +321,7 @@ final class PatternFunctions {
                 continue;
             }
             parts.add(text.substring(end, matches.start(0)));
+            ValueSize.checkElements(parts.size());
             end = matches.end(0);
         }
         parts.add(text.substring(end));

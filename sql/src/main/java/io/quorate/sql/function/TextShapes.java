@@ -102,10 +102,12 @@ final class TextShapes {
             char c = name.charAt(i);
             plain = c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '_';
         }
+        ValueSize.check(name.length());
         return plain && !quotedWords.contains(name) ? name : '"' + name.replace("\"", "\"\"") + '"';
     }
 
     static String quoteLiteral(String text) {
+        ValueSize.check(text.length());
         String doubled = text.replace("'", "''");
         return doubled.indexOf('\\') < 0
                 ? "'" + doubled + "'"
@@ -269,6 +271,7 @@ final class TextShapes {
         }
 
         private void append(String text, int width, boolean left) {
+            ValueSize.check(width);
             String blanks = " ".repeat(Math.max(0, width - TextFunctions.length(text)));
             out.append(left ? text + blanks : blanks + text);
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.json;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class JsonEdits {
             members.putAll(b.members());
             return Json.of(members);
         }
+        StatementMemory.need(2L * Long.BYTES * (elements(left).size() + elements(right).size()));
         List<Json> elements = new ArrayList<>(elements(left));
         elements.addAll(elements(right));
         return Json.of(elements);

@@ -1,5 +1,6 @@
 package io.quorate.sql.json;
 
+import io.quorate.common.memory.StatementMemory;
 import java.util.Iterator;
 import java.util.Map;
 
@@ -95,6 +96,7 @@ public final class JsonFormat {
     }
 
     private void line(int depth) {
+        StatementMemory.need(3L * out.length());
         if (pretty) {
             out.append('\n').repeat(' ', depth * INDENT);
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.json;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +11,9 @@ import java.util.List;
 final class JsonReader<T> {
     /// Deeper texts are 54001, as PostgreSQL answers where its stack ends.
     static final int DEPTH_MAX = 2_000;
+
+    /// A parsed value with its place in an array or an object.
+    private static final int VALUE_BYTES = 96;
 
     enum Token {
         STRING,
@@ -29,6 +33,7 @@ final class JsonReader<T> {
     private int end;
     private String value = "";
     private int depth;
+    private long valueCount;
 
     JsonReader(String text, JsonBuilder<T> builder) {
         this.text = text;
@@ -46,6 +51,7 @@ final class JsonReader<T> {
     }
 
     private T value() {
+        StatementMemory.need(++valueCount * VALUE_BYTES);
         if (is('{')) {
             return object();
         }

@@ -2,6 +2,7 @@ package io.quorate.sql.parse;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.lex.Lexer;
@@ -23,6 +24,9 @@ final class Tokens {
     /// How high a tree may grow: besides nesting, one level for each operator of a chain like
     /// `a || b || c`. Whoever walks the tree may do so recursively.
     private static final int HEIGHT_MAX = 1_000;
+
+    /// A token, its text and its share of the syntax tree.
+    private static final int TOKEN_BYTES = 80;
 
     private final String source;
     private final boolean isSent;
@@ -50,7 +54,11 @@ final class Tokens {
     /// The token `ahead` of the current one.
     Token peek(int ahead) {
         while (at + ahead >= read.size()) {
-            read.add(lexer.next());
+            Token token = lexer.next();
+            if (isSent) {
+                StatementMemory.addToSyntax(TOKEN_BYTES + 2L * (token.end() - token.start()));
+            }
+            read.add(token);
         }
         return read.get(at + ahead);
     }

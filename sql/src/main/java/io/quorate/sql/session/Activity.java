@@ -37,7 +37,9 @@ final class Activity {
     }
 
     /// A statement begins: it is sent, or runs. Does nothing where that is known.
-    void begins(String query, String application) {
+    void begins(String text, String application) {
+        String query =
+                text.length() > QUERY_CHARACTERS ? text.substring(0, QUERY_CHARACTERS) : text;
         Moment last = moment;
         if (last.state() == State.ACTIVE && last.query().equals(query)) {
             return;
@@ -85,7 +87,7 @@ final class Activity {
         Moment now = moment;
         long nowNanos = clock.nanos();
         InetSocketAddress address = client.address();
-        String query = now.query();
+
         return new SessionActivity(
                 processId,
                 user,
@@ -97,7 +99,7 @@ final class Activity {
                 micros(now.queryNanos(), nowNanos, nowMicros),
                 micros(now.sinceNanos(), nowNanos, nowMicros),
                 now.state(),
-                query.length() > QUERY_CHARACTERS ? query.substring(0, QUERY_CHARACTERS) : query);
+                now.query());
     }
 
     private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {

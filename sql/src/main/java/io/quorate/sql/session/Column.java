@@ -1,16 +1,21 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeBinary;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.ValueSize;
 import java.nio.charset.StandardCharsets;
 
 /// A result column, written in the session's format.
 final class Column implements ResultColumn {
+    /// So much output is counted by the connection.
+    private static final int BUFFERED_BYTES = 64 << 10;
+
     private final SqlSession session;
     private final OutputColumn column;
 
@@ -54,10 +59,14 @@ final class Column implements ResultColumn {
     public void writeText(Object value, ByteWriter out) {
         switch (type().kind()) {
             case INT2, INT4, INT8 -> out.putDecimal((Long) value);
-            default ->
-                    out.putRaw(
-                            TypeText.encode(type(), value, session.format())
-                                    .getBytes(StandardCharsets.UTF_8));
+            default -> {
+                count(ValueSize.estimate(value), out);
+                byte[] text =
+                        TypeText.encode(type(), value, session.format())
+                                .getBytes(StandardCharsets.UTF_8);
+                count(text.length, out);
+                out.putRaw(text);
+            }
         }
     }
 
@@ -67,11 +76,20 @@ final class Column implements ResultColumn {
             // The binary form of a label is its text.
             writeText(value, out);
         } else {
+            count(ValueSize.estimate(value), out);
             TypeBinary.encode(type(), value, out);
         }
     }
 
     SqlType type() {
         return column.type();
+    }
+
+    /// A row that is being sent exists as values, and in a buffer that grows by doubling.
+    private static void count(long valueBytes, ByteWriter out) {
+        long bytes = out.length() + valueBytes;
+        if (bytes > BUFFERED_BYTES) {
+            StatementMemory.need(4 * bytes);
+        }
     }
 }

@@ -20,6 +20,7 @@ import io.quorate.sql.copy.CopyDecoder;
 import io.quorate.sql.copy.CopyEncoder;
 import io.quorate.sql.copy.CopyOptions;
 import io.quorate.sql.copy.CopyReader;
+import io.quorate.sql.copy.CopyRowSize;
 import io.quorate.sql.ddl.RowTarget;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
@@ -34,6 +35,7 @@ import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -415,24 +417,30 @@ final class CopyStatements {
 
         private ByteSlice text(@Nullable Object[] row) {
             @Nullable String[] fields = new String[row.length];
+            long bytes = 0;
             for (int i = 0; i < row.length; i++) {
                 Object value = row[i];
                 fields[i] =
                         value == null
                                 ? null
                                 : TypeText.encode(columns.get(i).type(), value, format);
+                bytes += ValueSize.estimate(fields[i]);
+                CopyRowSize.count(bytes);
             }
             return encoder.row(fields);
         }
 
         private ByteSlice binary(@Nullable Object[] row) {
             @Nullable ByteSlice[] fields = new ByteSlice[row.length];
+            long bytes = 0;
             for (int i = 0; i < row.length; i++) {
                 Object value = row[i];
                 if (value != null) {
                     ByteWriter out = new ByteWriter(16);
                     new Column(session, columns.get(i)).writeBinary(value, out);
                     fields[i] = out.toSlice();
+                    bytes += out.length();
+                    CopyRowSize.count(bytes);
                 }
             }
             return BinaryCopyEncoder.row(fields);

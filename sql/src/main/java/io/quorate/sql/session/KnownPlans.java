@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class KnownPlans {
     private static final int REPEATED_MAX = 16;
 
+    /// These plans may outlive their cache entries, so only small ones are kept.
+    private static final int REPEATED_BYTES_MAX = 8 << 10;
+
     private final SqlSession session;
     private final Services services;
     private final TransactionState transactions;
@@ -69,7 +72,7 @@ final class KnownPlans {
             return null;
         }
         List<ScriptStatement> script = List.of(handle);
-        if (plan instanceof KnownPlan.OfText) {
+        if (plan instanceof KnownPlan.OfText && plan.bytes() <= REPEATED_BYTES_MAX) {
             repeated[place] = new Repeated(space, sql, script);
         }
         return script;

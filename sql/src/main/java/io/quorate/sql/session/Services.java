@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.common.env.Env;
 import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.cache.PlanCache;
 import io.quorate.sql.ddl.DdlExecutor;
@@ -30,6 +31,7 @@ public record Services(
         CatalogFunctions catalogFunctions,
         String database,
         NodeMemory memory,
+        ClientLimits limits,
         TemporaryFiles files,
         Stages stages,
         ClusterSessions sessions) {}

@@ -1,5 +1,6 @@
 package io.quorate.sql.spill;
 
+import io.quorate.common.memory.HeapBudget;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The memory that all queries of a node may hold together: one part for rows that can go to disk, one
@@ -10,7 +11,15 @@ public final class NodeMemory {
     private final AtomicLong spillableBytes = new AtomicLong();
     private final AtomicLong fixedBytes = new AtomicLong();
 
+    private final HeapBudget heap;
+
+    /// With a budget of its own.
     public NodeMemory(long spillableBytesMax, long fixedBytesMax) {
+        this(spillableBytesMax, fixedBytesMax, HeapBudget.ofThisProcess());
+    }
+
+    public NodeMemory(long spillableBytesMax, long fixedBytesMax, HeapBudget heap) {
+        this.heap = heap;
         this.spillableBytesMax = spillableBytesMax;
         this.fixedBytesMax = fixedBytesMax;
     }
@@ -19,8 +28,17 @@ public final class NodeMemory {
     ///
     /// @param nodes how many share this process
     public static NodeMemory ofHeap(int nodes) {
+        return ofHeap(nodes, HeapBudget.ofThisProcess());
+    }
+
+    public static NodeMemory ofHeap(int nodes, HeapBudget heap) {
         long quarter = Runtime.getRuntime().maxMemory() / 4 / nodes;
-        return new NodeMemory(quarter, quarter);
+        return new NodeMemory(quarter, quarter, heap);
+    }
+
+    /// The budget in whose total this counts.
+    public HeapBudget heap() {
+        return heap;
     }
 
     public long heldBytes() {
@@ -34,22 +52,26 @@ public final class NodeMemory {
     }
 
     /// Takes the bytes if they are there.
-    boolean tryTake(long bytes, boolean spillable) {
+    ///
+    /// @param queryBytes what the query holds already
+    boolean tryTake(long bytes, long queryBytes, boolean spillable) {
         AtomicLong held = spillable ? spillableBytes : fixedBytes;
         long bytesMax = spillable ? spillableBytesMax : fixedBytesMax;
-        if (held.addAndGet(bytes) <= bytesMax) {
+        if (held.addAndGet(bytes) <= bytesMax && heap.total().tryTake(bytes, queryBytes + bytes)) {
             return true;
         }
         held.addAndGet(-bytes);
         return false;
     }
 
-    /// Takes the bytes, there or not.
-    void take(long bytes, boolean spillable) {
-        (spillable ? spillableBytes : fixedBytes).addAndGet(bytes);
+    /// Takes bytes for rows even beyond their part, but not beyond the total memory limit.
+    void take(long bytes, long queryBytes) {
+        heap.total().take(bytes, queryBytes + bytes, "the query's rows");
+        spillableBytes.addAndGet(bytes);
     }
 
     void giveBack(long bytes, boolean spillable) {
+        heap.total().release(bytes);
         (spillable ? spillableBytes : fixedBytes).addAndGet(-bytes);
     }
 }

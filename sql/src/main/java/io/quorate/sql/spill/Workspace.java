@@ -67,13 +67,14 @@ public final class Workspace implements AutoCloseable {
     /// @return the bytes granted; 0 for no
     long tryGrant(Account account, long bytes) {
         if (!account.isSpillable()) {
-            boolean fits = fixedBytes + bytes <= fixedBytesMax && node.tryTake(bytes, false);
+            boolean fits =
+                    fixedBytes + bytes <= fixedBytesMax && node.tryTake(bytes, fixedBytes, false);
             return fits ? grantedFixed(bytes) : 0;
         }
         long generous = Math.max(bytes, spillableBytesMax / GRANT_PARTS);
         for (long wanted : new long[] {generous, bytes}) {
             boolean fits = spillableBytes + wanted <= spillableBytesMax;
-            if (fits && node.tryTake(wanted, true)) {
+            if (fits && node.tryTake(wanted, spillableBytes, true)) {
                 return granted(wanted);
             }
         }
@@ -83,9 +84,9 @@ public final class Workspace implements AutoCloseable {
         return 0;
     }
 
-    /// Grants what a step needs to get on at all.
+    /// Grants what a step needs to get on at all, unless the total memory limit is reached (53200).
     long grant(long bytes) {
-        node.take(bytes, true);
+        node.take(bytes, spillableBytes);
         return granted(bytes);
     }
 
@@ -111,7 +112,7 @@ public final class Workspace implements AutoCloseable {
                                     ? "Ask for fewer rows at once, or give the node more memory."
                                     : "Ask for fewer rows at once, or increase work_mem.");
         }
-        if (!node.tryTake(bytes, false)) {
+        if (!node.tryTake(bytes, fixedBytes, false)) {
             throw new QuorateException(
                             ErrorCode.OUT_OF_MEMORY,
                             "the node's memory for queries is used up by those that run now")

@@ -241,6 +241,7 @@ public final class ClusterStages implements Stages {
             while (!isComplete) {
                 List<Output> outputs = Cancellation.await(query.start());
                 if (outputs.isEmpty()) {
+                    query.checkNotCrashed();
                     return null;
                 }
                 isComplete = true;

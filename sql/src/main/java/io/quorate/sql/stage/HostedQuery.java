@@ -1,9 +1,12 @@
 package io.quorate.sql.stage;
 
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
-import io.quorate.common.error.QuorateException;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.spill.PartedRows;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -116,14 +119,20 @@ final class HostedQuery {
 
     private void carryOut(Task task, StageRequest.Assignment assignment) {
         turns.acquireUninterruptibly();
-        try {
+        try (MemoryAccount account = new MemoryAccount(around.memory().heap().clients())) {
+            StageTask work = new StageTask(around, assignment);
             StageTask.Result result =
-                    cancellation.call(env, new StageTask(around, assignment)::run);
+                    cancellation.call(env, () -> new StatementMemory(account).call(work::run));
             if (result.output() != null) {
                 around.outputs().increment();
                 keep(task, result.output());
             }
             task.reply.complete(result.reply());
+        } catch (RuntimeException | Error failure) {
+            task.reply.complete(
+                    InternalErrors.isBug(failure)
+                            ? new StageReply.Crashed(InternalErrors.trace(failure))
+                            : new StageReply.Failed(failure.toString()));
         } finally {
             turns.release();
             // Nobody waits for ever for a task that ended in a way it should not.
@@ -180,7 +189,7 @@ final class HostedQuery {
             return piece == null
                     ? new StageReply.Unknown()
                     : new StageReply.Rows(piece.blocks(), piece.isLast());
-        } catch (QuorateException failure) {
+        } catch (RuntimeException | InvariantBroken failure) {
             if (!isOver() && !Cancellation.isWanted()) {
                 log.warn("an output of {} is lost", request.task(), failure);
             }

@@ -17,6 +17,9 @@ sealed interface StageReply {
     /// No attempt will do better.
     record Failed(String why) implements StageReply {}
 
+    /// The task met a bug: the statement fails.
+    record Crashed(String trace) implements StageReply {}
+
     /// Blocks of rows.
     record Rows(List<ByteSlice> blocks, boolean isLast) implements StageReply {}
 

@@ -91,6 +91,10 @@ final class StageWire {
                 }
                 case StageReply.Unknown() -> out.putByte(6);
                 case StageReply.Noted() -> out.putByte(7);
+                case StageReply.Crashed(String trace) -> {
+                    out.putByte(8);
+                    out.putString(trace);
+                }
             }
         }
 
@@ -106,6 +110,7 @@ final class StageWire {
                 case 5 -> new StageReply.Rows(readAll(in, ByteReader::getBytes), in.getBoolean());
                 case 6 -> new StageReply.Unknown();
                 case 7 -> new StageReply.Noted();
+                case 8 -> new StageReply.Crashed(in.getString());
                 default -> throw new CorruptBytes("no answer about stages has type " + type);
             };
         }

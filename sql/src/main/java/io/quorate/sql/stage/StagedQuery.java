@@ -6,6 +6,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.exec.Stages;
 import io.quorate.sql.stage.StageRequest.Assignment;
@@ -47,6 +48,9 @@ final class StagedQuery implements AutoCloseable {
 
     /// Completed once nothing is wanted any more: with the reason, or an empty text at the end.
     private final Promise<String> over = new Promise<>();
+
+    /// The trace of the first bug that any part met.
+    private final Promise<String> bug = new Promise<>();
 
     /// Those that answered no more, or lost something.
     private final Set<NodeId> doubtful = new ConcurrentSkipListSet<>();
@@ -171,8 +175,14 @@ final class StagedQuery implements AutoCloseable {
                 .start(
                         "stages",
                         () -> {
-                            List<Output> outputs = make(tasks.getLast());
-                            made.complete(outputs == null ? List.of() : outputs);
+                            try {
+                                List<Output> outputs = make(tasks.getLast());
+                                made.complete(outputs == null ? List.of() : outputs);
+                            } catch (RuntimeException | Error failure) {
+                                crash(InternalErrors.trace(failure));
+                            } finally {
+                                made.complete(List.of());
+                            }
                         });
         return made;
     }
@@ -204,7 +214,29 @@ final class StagedQuery implements AutoCloseable {
     }
 
     private Tasks.Task makeAside(Task task) {
-        return env.tasks().start("making an output", () -> make(task));
+        return env.tasks()
+                .start(
+                        "making an output",
+                        () -> {
+                            try {
+                                make(task);
+                            } catch (RuntimeException | Error failure) {
+                                crash(InternalErrors.trace(failure));
+                            }
+                        });
+    }
+
+    private void crash(String trace) {
+        bug.complete(trace);
+        over.complete("an internal error");
+    }
+
+    /// Throws if the query is over because of a bug.
+    void checkNotCrashed() {
+        String trace = bug.peek();
+        if (trace != null) {
+            throw InternalErrors.ofTrace(trace);
+        }
     }
 
     private @Nullable Output known(Task task) {
@@ -293,6 +325,10 @@ final class StagedQuery implements AutoCloseable {
                 }
                 case StageReply.Missing(TaskId input) -> {
                     lose(input);
+                    return;
+                }
+                case StageReply.Crashed(String trace) -> {
+                    crash(trace);
                     return;
                 }
                 case StageReply.Failed(String why) -> {

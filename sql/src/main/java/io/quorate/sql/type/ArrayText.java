@@ -268,6 +268,7 @@ final class ArrayText {
             throw malformed("Unexpected \"" + peek() + "\" character.");
         }
         boolean isNull = !quoted && element.toString().equalsIgnoreCase("null");
+        ValueSize.checkElements(elements.size());
         elements.add(isNull ? null : TypeText.decode(elementType, element.toString(), format));
     }
 

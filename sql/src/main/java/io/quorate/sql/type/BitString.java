@@ -130,6 +130,7 @@ public final class BitString implements Comparable<BitString> {
     }
 
     public BitString concat(BitString other) {
+        ValueSize.check(((long) length + other.length) / Byte.SIZE);
         int whole = Math.addExact(length, other.length);
         BitString behind = other.toLength(whole).shiftRight(length);
         return toLength(whole).combine(behind, (a, b) -> a | b);

@@ -262,6 +262,7 @@ public final class TypeBinary {
         if (size == 0) {
             return SqlArray.empty(plain);
         }
+        ValueSize.checkElements(size);
         @Nullable Object[] elements = new Object[(int) size];
         for (int i = 0; i < elements.length; i++) {
             elements[i] = readField(plain, reader);

@@ -30,7 +30,7 @@ final class PlanSpaceTest {
                     SchemaObjects.NONE,
                     new SystemCatalog(new Metrics(), Functions.builtin(), "quorate", "quorate")
                             .views());
-    private final PlanSpace space = new PlanCache().space(schema, PATH);
+    private final PlanSpace space = new PlanCache(1 << 24).space(schema, PATH);
     private final StatementText text = new StatementText();
 
     private void plan(String sql) {

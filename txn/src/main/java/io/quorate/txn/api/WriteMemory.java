@@ -2,21 +2,34 @@ package io.quorate.txn.api;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.HeapBudget;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How much all transactions that share a heap may hold of what they wrote.
+/// How much all transactions that share a heap may hold of writes and locks.
 public final class WriteMemory {
     private final long bytesMax;
     private final AtomicLong heldBytes = new AtomicLong();
 
+    private final HeapBudget heap;
+
+    /// With a budget of its own.
     public WriteMemory(long bytesMax) {
+        this(bytesMax, HeapBudget.ofThisProcess());
+    }
+
+    public WriteMemory(long bytesMax, HeapBudget heap) {
+        this.heap = heap;
         this.bytesMax = bytesMax;
     }
 
-    /// Three eighths of the heap of this process. Queries may take half, and hardly ever do while one
-    /// transaction takes all of this.
+    /// Three eighths of the heap of this process.
     public static WriteMemory ofHeap() {
         return new WriteMemory(Runtime.getRuntime().maxMemory() / 8 * 3);
+    }
+
+    /// The budget in whose total this counts.
+    public HeapBudget heap() {
+        return heap;
     }
 
     public long heldBytes() {
@@ -27,6 +40,12 @@ public final class WriteMemory {
     /// could not have that much if it were alone, and OUT_OF_MEMORY if others hold the rest.
     public void take(long bytes, long ownBytes) {
         if (heldBytes.addAndGet(bytes) <= bytesMax) {
+            try {
+                heap.total().take(bytes, ownBytes + bytes, "the transaction's writes and locks");
+            } catch (QuorateException refused) {
+                heldBytes.addAndGet(-bytes);
+                throw refused;
+            }
             return;
         }
         heldBytes.addAndGet(-bytes);
@@ -35,6 +54,7 @@ public final class WriteMemory {
             throw new QuorateException(
                             ErrorCode.PROGRAM_LIMIT_EXCEEDED,
                             "the transaction writes more than " + mebibytesMax + " MiB")
+                    .withDetail("Writes and row locks count against the write memory limit.")
                     .withHint(
                             "Split it into smaller transactions, or start the node with a larger"
                                     + " heap.");
@@ -45,11 +65,15 @@ public final class WriteMemory {
                                 + mebibytesMax
                                 + " MiB, "
                                 + (ownBytes >> 20)
-                                + " MiB of it this one.")
+                                + " MiB of it this one: the write memory limit is reached.")
                 .withHint("Wait for other large transactions to end, or write less at once.");
     }
 
     public void giveBack(long bytes) {
+        if (bytes == 0) {
+            return;
+        }
+        heap.total().release(bytes);
         heldBytes.addAndGet(-bytes);
     }
 }

@@ -42,6 +42,8 @@ public final class MutationBuffer {
 
     private long takenBytes;
 
+    private long lockBytes;
+
     /// Writes from this number on are not shown.
     private int hiddenFrom = Integer.MAX_VALUE;
 
@@ -78,15 +80,26 @@ public final class MutationBuffer {
                     .withDetail("A row has at most " + ENTRY_BYTES_MAX + " bytes.")
                     .withHint("Store it in parts, or outside of the database.");
         }
-        long memoryBytes = bytes + newBytes + (long) MEMORY_BYTES * (log.size() + 1);
+        reserve(bytes + newBytes + (long) MEMORY_BYTES * (log.size() + 1));
+        bytes += newBytes;
+        int replaced = order.put(key, log.size());
+        log.add(key, value, duplicate, floor, replaced);
+    }
+
+    /// Counts a key that is about to be locked; throws as [#put]. The charge of a write includes its lock, so the
+    /// transaction holds the larger of the two sums.
+    public void countLock(ByteSlice key) {
+        long sum = lockBytes + MEMORY_BYTES + key.length();
+        reserve(sum);
+        lockBytes = sum;
+    }
+
+    private void reserve(long memoryBytes) {
         if (memoryBytes > takenBytes) {
             long more = Math.max(STEP_BYTES, memoryBytes - takenBytes);
             memory.take(more, takenBytes);
             takenBytes += more;
         }
-        bytes += newBytes;
-        int replaced = order.put(key, log.size());
-        log.add(key, value, duplicate, floor, replaced);
     }
 
     /// Gives the memory back. The writes may be looked at still.

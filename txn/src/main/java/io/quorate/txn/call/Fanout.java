@@ -3,6 +3,7 @@ package io.quorate.txn.call;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.InternalErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,7 +75,7 @@ public final class Fanout {
                 failure = thrown;
             } catch (Error thrown) {
                 error = thrown;
-                throw thrown;
+                InternalErrors.rethrowIfFatal(thrown);
             }
         }
 

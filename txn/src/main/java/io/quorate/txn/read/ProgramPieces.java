@@ -4,6 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.txn.api.Transaction.Effort;
@@ -109,6 +111,8 @@ public final class ProgramPieces implements ProgramCursor {
                 }
                 Piece piece = take(parts.getFirst());
                 if (piece != null) {
+                    // The parts that run ahead hold pieces like it.
+                    StatementMemory.need((PARTS_AT_ONCE + 1L) * piece.result().length());
                     return piece;
                 }
                 news = new Promise<>();
@@ -139,6 +143,7 @@ public final class ProgramPieces implements ProgramCursor {
             return null;
         }
         SnapshotReader.Run run = reader.run(range, program.code(), FIRST_KEYS);
+        StatementMemory.need(2L * run.result().length());
         if (run.rest() != null) {
             ranges.addFirst(run.rest());
         }
@@ -239,9 +244,7 @@ public final class ProgramPieces implements ProgramCursor {
             } finally {
                 lock.unlock();
             }
-            if (failure instanceof Error error) {
-                throw error;
-            }
+            InternalErrors.rethrowIfFatal(failure);
         }
     }
 

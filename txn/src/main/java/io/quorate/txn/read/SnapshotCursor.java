@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction.RowCursor;
@@ -92,6 +93,7 @@ public final class SnapshotCursor implements RowCursor {
                             ? reader.page(rest, reverse, pageRows)
                             : Cancellation.await(ahead).page();
             page = fetched.rows();
+            countPage();
             rest = fetched.rest();
             pageAt = 0;
             ahead =
@@ -114,5 +116,14 @@ public final class SnapshotCursor implements RowCursor {
                 row.key());
         lastKey = row.key();
         return row;
+    }
+
+    /// Counts the page, and the one that is read ahead.
+    private void countPage() {
+        long bytes = 0;
+        for (KeyValue row : page) {
+            bytes += row.key().length() + row.value().length();
+        }
+        StatementMemory.need(2 * bytes);
     }
 }

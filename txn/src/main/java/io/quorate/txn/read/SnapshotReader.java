@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.KeyError;
@@ -224,8 +225,8 @@ public final class SnapshotReader {
                             QuorateException failure = null;
                             try {
                                 page = page(range, reverse, limit);
-                            } catch (QuorateException thrown) {
-                                failure = thrown;
+                            } catch (RuntimeException | Error thrown) {
+                                failure = InternalErrors.ofStatement(thrown);
                             } finally {
                                 fetched.complete(new Fetched(page, failure));
                             }

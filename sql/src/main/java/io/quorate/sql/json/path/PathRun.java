@@ -2,6 +2,7 @@ package io.quorate.sql.json.path;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.PathNode.Expression;
 import io.quorate.sql.json.path.PathNode.Step;
@@ -166,6 +167,7 @@ final class PathRun {
     }
 
     private void take(Step step, Json item, boolean lenient, Place place, List<Json> out) {
+        StatementMemory.need(2L * Long.BYTES * out.size());
         switch (step) {
             case Step.Member member -> member(member, item, lenient, out);
             case Step.AnyMember ignored -> {

@@ -1,0 +1,36 @@
+package io.quorate.sql;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.ClientLimits;
+
+/// Admits sessions up to `max_connections`, and charges each a fixed amount of client memory. Thread-safe.
+final class ConnectionSlots {
+    /// An idle session with its socket and thread, and what its accounts leave uncharged.
+    private static final long CONNECTION_BYTES = 128 << 10;
+
+    private final ClientLimits limits;
+    private int open;
+
+    ConnectionSlots(ClientLimits limits) {
+        this.limits = limits;
+    }
+
+    /// Throws 53300 or 53200.
+    synchronized void acquire() {
+        if (open == limits.connectionsMax()) {
+            throw new QuorateException(
+                            ErrorCode.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
+                    .withDetail("max_connections is " + open + " on this node.")
+                    .withHint(
+                            "Close idle connections, use another node, or raise --max-connections.");
+        }
+        limits.heap().clients().take(CONNECTION_BYTES, CONNECTION_BYTES, "a connection");
+        open++;
+    }
+
+    synchronized void release() {
+        open--;
+        limits.heap().clients().release(CONNECTION_BYTES);
+    }
+}
