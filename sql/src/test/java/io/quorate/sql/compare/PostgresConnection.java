@@ -28,6 +28,7 @@ final class PostgresConnection implements Answer.Source {
 
     private final SocketChannel channel;
     private final DataInputStream in;
+    private final Transcript transcript = new Transcript();
 
     PostgresConnection(Path socket) throws IOException {
         channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
@@ -49,6 +50,12 @@ final class PostgresConnection implements Answer.Source {
         }
     }
 
+    /// The answer in the notation of the session scripts.
+    List<String> transcribe(String sql) {
+        ask(sql);
+        return transcript.lines();
+    }
+
     private void send(byte[] kind, byte[] body) throws IOException {
         ByteBuffer message = ByteBuffer.allocate(kind.length + 4 + body.length);
         message.put(kind).putInt(4 + body.length).put(body).flip();
@@ -62,6 +69,7 @@ final class PostgresConnection implements Answer.Source {
         List<Integer> types = new ArrayList<>();
         List<String> rows = new ArrayList<>();
         Answer.Failure failure = null;
+        transcript.clear();
         while (true) {
             byte kind = in.readByte();
             int length = in.readInt() - 4;
@@ -75,20 +83,31 @@ final class PostgresConnection implements Answer.Source {
             switch (kind) {
                 case 'T' -> {
                     types.clear();
+                    List<String> names = new ArrayList<>();
                     for (int left = fields.getShort(); left > 0; left--) {
-                        text(fields);
+                        names.add(text(fields));
                         fields.position(fields.position() + 6);
                         types.add(fields.getInt());
                         fields.position(fields.position() + 8);
                     }
+                    transcript.row(String.join("|", names));
                 }
-                case 'D' -> rows.add(row(fields));
-                case 'E' -> failure = failure(fields);
+                case 'D' -> {
+                    rows.add(row(fields));
+                    transcript.row(rows.getLast());
+                }
+                case 'C' -> transcript.complete(text(fields));
+                case 'N' -> transcript.report(report(fields));
+                case 'E' -> {
+                    Map<Character, String> parts = report(fields);
+                    transcript.report(parts);
+                    failure = new Answer.Failure(parts.get('C'), parts.get('M'));
+                }
                 case 'Z' -> {
                     return failure == null ? new Answer.Rows(types, rows) : failure;
                 }
                 default -> {
-                    // Parameters, notices, tags.
+                    // Parameters and keys.
                 }
             }
         }
@@ -111,13 +130,12 @@ final class PostgresConnection implements Answer.Source {
         return row.toString();
     }
 
-    private static Answer.Failure failure(ByteBuffer fields) {
-        Map<Byte, String> parts = new HashMap<>();
+    private static Map<Character, String> report(ByteBuffer fields) {
+        Map<Character, String> parts = new HashMap<>();
         for (byte code = fields.get(); code != 0; code = fields.get()) {
-            parts.put(code, text(fields));
+            parts.put((char) code, text(fields));
         }
-        return new Answer.Failure(
-                parts.getOrDefault((byte) 'C', ""), parts.getOrDefault((byte) 'M', ""));
+        return parts;
     }
 
     /// Up to the next zero.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// Generated queries and expressions, answered by PostgreSQL too.
@@ -19,9 +20,7 @@ class QueryTest {
     @Test
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
         Optional<PostgresServer> found = PostgresServer.start();
-        if (found.isEmpty()) {
-            return;
-        }
+        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
         try (PostgresServer server = found.get();
                 Answer.Source postgres = server.connect();
                 Answer.Source quorate = QuorateSource.overNothing()) {

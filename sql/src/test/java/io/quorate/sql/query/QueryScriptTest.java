@@ -52,7 +52,7 @@ final class QueryScriptTest {
             actual.append(statement).append("\n----\n").append(answer).append("\n\n");
         }
         String text = actual.toString().stripTrailing() + "\n";
-        if (Boolean.getBoolean("regenerate")) {
+        if (Boolean.getBoolean("regenerate") && script.getParent().endsWith("plans")) {
             Files.writeString(script, text);
         }
         assertThat(text).isEqualTo(expected);

@@ -1,6 +1,7 @@
 package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.quorate.common.codec.ByteWriter;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
@@ -24,8 +26,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /// Runs the scripts of `sessions/`, each in a session of its own over an empty database: blocks of a
 /// statement, `----` and what comes back, parted by blank lines. The answers are PostgreSQL 15's;
-/// blocks below a remark that begins with `# Ours:` are our own. Rewritten with
-/// `-Dregenerate=true`.
+/// only those of EXPLAIN and of a block directly below a remark `# Ours:` are our own, and only these are
+/// rewritten by `-Dregenerate=true`. `ScriptRecordingTest` fills in new blocks from PostgreSQL.
+/// `-Dquorate.scripts=a,b` runs only `a.txt` and `b.txt`.
 final class SessionScriptTest {
     private static final List<String> CATALOG =
             List.of(
@@ -61,7 +64,7 @@ final class SessionScriptTest {
             throws IOException {
         List<Path> scripts = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder())) {
-            files.sorted().forEach(scripts::add);
+            files.filter(SessionScriptTest::isChosen).sorted().forEach(scripts::add);
         }
         return scripts.stream()
                 .map(script ->
@@ -74,7 +77,7 @@ final class SessionScriptTest {
     Stream<DynamicTest> scriptsAnswerTheSameFromDisk() throws IOException {
         List<Path> scripts = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder())) {
-            files.sorted().forEach(scripts::add);
+            files.filter(SessionScriptTest::isChosen).sorted().forEach(scripts::add);
         }
         return scripts.stream()
                 .map(script ->
@@ -112,6 +115,13 @@ final class SessionScriptTest {
                 "\n", statement.contains("ORDER BY") ? answer : answer.stream().sorted().toList());
     }
 
+    private static boolean isChosen(Path script) {
+        String names = System.getProperty("quorate.scripts");
+        return names == null
+                || List.of(names.split(","))
+                        .contains(script.getFileName().toString().replace(".txt", ""));
+    }
+
     private static Path folder() {
         Path inModule = Path.of("src/test/resources/sessions");
         return Files.isDirectory(inModule) ? inModule : Path.of("sql").resolve(inModule);
@@ -120,12 +130,14 @@ final class SessionScriptTest {
     private static void run(Path script, BiConsumer<Session, String> before) throws IOException {
         String expected = Files.readString(script);
         StringBuilder actual = new StringBuilder();
+        List<String> regenerated = new ArrayList<>();
         LoneNode node = new LoneNode();
         QuorateSql engine = node.engine();
         CatalogFollower follower = node.follower();
         try (Session session = engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of())) {
             for (String block : expected.strip().split("\n\n+")) {
                 if (block.startsWith("#")) {
+                    regenerated.add(block);
                     actual.append(block).append("\n\n");
                     continue;
                 }
@@ -133,14 +145,27 @@ final class SessionScriptTest {
                 before.accept(session, statement);
                 String answer = String.join("\n", answer(session, statement));
                 follower.follow();
+                boolean isOurs =
+                        statement.regionMatches(true, 0, "EXPLAIN", 0, "EXPLAIN".length())
+                                || !regenerated.isEmpty()
+                                        && regenerated.getLast().startsWith("# Ours");
+                regenerated.add(
+                        isOurs
+                                ? statement + "\n----" + (answer.isEmpty() ? "" : "\n" + answer)
+                                : block);
                 actual.append(statement).append("\n----");
                 actual.append(answer.isEmpty() ? "" : "\n").append(answer).append("\n\n");
             }
         }
         String text = actual.toString().stripTrailing() + "\n";
         if (Boolean.getBoolean("regenerate")) {
-            Files.writeString(script, text);
+            Files.writeString(script, String.join("\n\n", regenerated) + "\n");
         }
+        String[] answered = text.split("\n\n+");
+        String[] written = expected.split("\n\n+");
+        assertAll(
+                IntStream.range(0, Math.min(answered.length, written.length))
+                        .mapToObj(i -> () -> assertThat(answered[i]).isEqualTo(written[i])));
         assertThat(text).isEqualTo(expected);
         follower.expectAllOfIt();
         assertThat(catalog(engine))
