@@ -2,6 +2,10 @@ package io.quorate.sql.algebra;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.Multirange;
+import io.quorate.sql.type.Numeric;
+import io.quorate.sql.type.Range;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +44,37 @@ public sealed interface Expr {
 
         public static Constant nullOf(SqlType type) {
             return new Constant(null, type);
+        }
+
+        /// 1.0 and 1.00 are equal numbers but different constants, also inside other values.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Constant that
+                    && type.equals(that.type)
+                    && Objects.equals(value, that.value)
+                    && sameScales(value, that.value);
+        }
+
+        private static boolean sameScales(@Nullable Object left, @Nullable Object right) {
+            if (left instanceof SqlArray first && right instanceof SqlArray second) {
+                for (int i = 0; i < first.size(); i++) {
+                    if (!sameScales(first.get(i), second.get(i))) {
+                        return false;
+                    }
+                }
+                return true;
+            }
+            boolean holdsNumbers =
+                    left instanceof Numeric
+                            || left instanceof Range
+                            || left instanceof Multirange
+                            || left instanceof List;
+            return !holdsNumbers || String.valueOf(left).equals(String.valueOf(right));
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Objects.hashCode(value) + type.hashCode();
         }
     }
 
@@ -393,14 +428,21 @@ public sealed interface Expr {
     /// @param comparisons of [SubqueryKind#ANY] and ALL: one per column, else empty
     /// @param left of ANY and ALL: one per column
     /// @param arguments what the query needs of the row around it
+    /// @param initPlan of a volatile query without arguments, a number that is unique in the statement:
+    ///     all copies that rewrites make of it share one execution. 0 for other queries
     record Subquery(
             SubqueryKind kind,
             Rel query,
             List<Callee> comparisons,
             List<Expr> left,
             List<Expr> arguments,
-            SqlType type)
+            SqlType type,
+            int initPlan)
             implements Expr {
+        public Subquery withQuery(Rel newQuery, SqlType newType) {
+            return new Subquery(kind, newQuery, comparisons, left, arguments, newType, initPlan);
+        }
+
         @Override
         public List<Expr> children() {
             List<Expr> children = new ArrayList<>(left);
@@ -416,7 +458,8 @@ public sealed interface Expr {
                     comparisons,
                     List.copyOf(children.subList(0, left.size())),
                     List.copyOf(children.subList(left.size(), children.size())),
-                    type);
+                    type,
+                    initPlan);
         }
     }
 

@@ -88,16 +88,24 @@ public final class Exprs {
         return !any(expr, each -> each instanceof ColumnRef) && !isVolatile(expr);
     }
 
-    /// Whether computing it twice may give two answers, or does something.
+    /// Whether computing it twice in one statement may give two answers, or repeats a side effect. An
+    /// uncorrelated subquery runs once, so it is not volatile whatever it contains.
     public static boolean isVolatile(Expr expr) {
         return any(
                 expr,
                 each ->
                         switch (each) {
                             case Call call -> call.callee().volatility() == Volatility.VOLATILE;
-                            case Subquery subquery -> Rels.isVolatile(subquery.query());
+                            case Subquery subquery ->
+                                    subquery.initPlan() == 0 && Rels.isVolatile(subquery.query());
                             default -> false;
                         });
+    }
+
+    /// Whether it matters that it is computed at all: it must be neither dropped nor computed ahead.
+    public static boolean hasSideEffects(Expr expr) {
+        return isVolatile(expr)
+                || any(expr, each -> each instanceof Subquery subquery && subquery.initPlan() != 0);
     }
 
     /// Whether it has the same value for the same row in all sessions, for ever.

@@ -40,13 +40,7 @@ public final class Rels {
     }
 
     private static Subquery rewriteQuery(Subquery subquery, UnaryOperator<Rel> mapping) {
-        return new Subquery(
-                subquery.kind(),
-                rewrite(subquery.query(), mapping),
-                subquery.comparisons(),
-                subquery.left(),
-                subquery.arguments(),
-                subquery.type());
+        return subquery.withQuery(rewrite(subquery.query(), mapping), subquery.type());
     }
 
     /// The expressions of a relation itself, not of its inputs.
@@ -122,5 +116,24 @@ public final class Rels {
                                         each instanceof Expr.Correlated correlated
                                                 ? arguments.get(correlated.index())
                                                 : each));
+    }
+
+    /// The ids of the common tables that it reads and that are defined around it.
+    public static List<Integer> outerTables(Rel query) {
+        List<Integer> defined = new ArrayList<>();
+        List<Integer> read = new ArrayList<>();
+        walk(
+                query,
+                rel -> {
+                    switch (rel) {
+                        case Rel.CommonScan scan -> read.add(scan.id());
+                        case Rel.With with ->
+                                with.tables().forEach(table -> defined.add(table.id()));
+                        case Rel.Recursive recursive -> defined.add(recursive.id());
+                        default -> {}
+                    }
+                });
+        read.removeAll(defined);
+        return read;
     }
 }

@@ -3,15 +3,12 @@ package io.quorate.sql.bind;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Rel;
-import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -81,35 +78,16 @@ final class Assignments {
         }
     }
 
-    /// Each column is a subquery of its own: the same one, less its other columns.
     private void assign(
             DataStatement.Assignment.Multiple assignment, Compound.ScalarQuery written) {
         ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.UPDATE);
-        Expr.Subquery row =
+        List<Expr> values =
                 expressions
                         .subqueries(written.position())
-                        .subquery(
-                                written.query(),
-                                expressions,
-                                Expr.SubqueryKind.SCALAR,
-                                SqlType.VOID);
-        List<SqlType> types = row.query().types();
-        requireWidth(assignment, types.size());
-        if (Rels.isVolatile(row.query())) {
-            throw Errors.unsupported(
-                    "an assignment of several columns from a volatile subquery",
-                    written.position());
-        }
-        for (int i = 0; i < types.size(); i++) {
-            Expr column = new Expr.ColumnRef(i, types.get(i));
-            Expr value =
-                    new Expr.Subquery(
-                            Expr.SubqueryKind.SCALAR,
-                            new Rel.Project(row.query(), List.of(column)),
-                            List.of(),
-                            List.of(),
-                            row.arguments(),
-                            types.get(i));
+                        .columns(written.query(), expressions, written.position());
+        requireWidth(assignment, values.size());
+        for (int i = 0; i < values.size(); i++) {
+            Expr value = values.get(i);
             assign(assignment.targets().get(i), written, _ -> value);
         }
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -35,11 +36,18 @@ final class Closure {
 
     /// Where an aggregate is computed that was written inside at `inner`: by the innermost query one of
     /// whose columns it reads, as SQL has it, and so perhaps outside. 42803 where its place forbids it.
-    Expr placed(Expr.PendingAggregate aggregate, Place inner, int position) {
+    /// The same holds for `GROUPING(…)`.
+    Expr placed(Expr aggregate, Place inner, int position) {
         boolean own = Exprs.any(aggregate, each -> each instanceof Expr.ColumnRef);
         if (own
                 || outer == null
                 || !Exprs.any(aggregate, each -> each instanceof Expr.Correlated)) {
+            if (aggregate instanceof Expr.PendingGrouping && !inner.aggregates()) {
+                throw Errors.error(
+                        ErrorCode.GROUPING_ERROR,
+                        "grouping operations are not allowed in " + inner.name(),
+                        position);
+            }
             inner.requireAggregates(position);
             return aggregate;
         }
@@ -54,7 +62,7 @@ final class Closure {
             Place.AGGREGATE.requireAggregates(position);
         }
         passesAggregates = true;
-        return capture(outer.closure().placed((Expr.PendingAggregate) outside, place, position));
+        return capture(outer.closure().placed(outside, place, position));
     }
 
     /// The expression inside that stands for `outside`, which is one over the rows around.

@@ -56,12 +56,7 @@ final class CompoundBinder {
 
     private Expr grouping(Compound.Grouping grouping) {
         int position = grouping.position();
-        if (!expressions.place().aggregates()) {
-            throw Errors.error(
-                    ErrorCode.GROUPING_ERROR,
-                    "grouping operations are not allowed in " + expressions.place().name(),
-                    position);
-        }
+
         if (grouping.arguments().size() > 31) {
             throw Errors.error(
                     ErrorCode.TOO_MANY_ARGUMENTS,
@@ -72,7 +67,10 @@ final class CompoundBinder {
         for (Expression argument : grouping.arguments()) {
             arguments.add(coercer.settled(expressions.bind(argument), argument.position()));
         }
-        return new Expr.PendingGrouping(arguments);
+        return expressions
+                .scope()
+                .closure()
+                .placed(new Expr.PendingGrouping(arguments), expressions.place(), position);
     }
 
     private static SqlType typeOf(List<Expr> children) {

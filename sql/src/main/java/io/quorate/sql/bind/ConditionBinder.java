@@ -1,7 +1,6 @@
 package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
@@ -349,9 +348,23 @@ final class ConditionBinder {
 
     /// `(a, b) op (c, d)`.
     Expr rows(OperatorName operator, Compound.Row left, Compound.Row right, int position) {
-        OperatorBinder.checkSchema(operator);
+        return rows(
+                operator,
+                expressions.bindAll(left.elements()),
+                expressions.bindAll(right.elements()),
+                position);
+    }
+
+    /// `(a, b) op (SELECT c, d)`.
+    Expr rowAndQuery(OperatorName operator, Compound.Row left, Query query, int position) {
         List<Expr> lefts = expressions.bindAll(left.elements());
-        List<Expr> rights = expressions.bindAll(right.elements());
+        List<Expr> rights = expressions.subqueries(position).columns(query, expressions, position);
+        QueryBinder.requireWidth(rights.size(), lefts.size(), position);
+        return rows(operator, lefts, rights, position);
+    }
+
+    private Expr rows(OperatorName operator, List<Expr> lefts, List<Expr> rights, int position) {
+        OperatorBinder.checkSchema(operator);
         if (lefts.size() != rights.size()) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
@@ -368,13 +381,16 @@ final class ConditionBinder {
             case "=" -> and(pairs("=", lefts, rights, position));
             case "<>" -> or(pairs("<>", lefts, rights, position));
             case "<", "<=", ">", ">=" -> ordered(operator.symbol(), lefts, rights, position);
-            default ->
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "could not determine interpretation of row comparison"
-                                            + " operator "
-                                            + operator.symbol())
-                            .withPosition(position);
+            default -> {
+                for (Expr pair : pairs(operator.symbol(), lefts, rights, position)) {
+                    OperatorBinder.requireBoolean(pair.type(), position);
+                }
+                throw Errors.error(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "could not determine interpretation of row comparison operator "
+                                + operator.symbol(),
+                        position);
+            }
         };
     }
 

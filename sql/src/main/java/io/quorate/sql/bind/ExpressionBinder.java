@@ -163,6 +163,11 @@ final class ExpressionBinder {
                 && binary.right() instanceof Compound.Row right) {
             return conditions.rows(binary.operator(), left, right, binary.position());
         }
+        if (binary.left() instanceof Compound.Row left
+                && binary.right() instanceof Compound.ScalarQuery right) {
+            return conditions.rowAndQuery(
+                    binary.operator(), left, right.query(), binary.position());
+        }
         return operators.infix(
                 binary.operator(), bind(binary.left()), bind(binary.right()), binary.position());
     }

@@ -20,6 +20,17 @@ final class FieldAccess {
         if (value instanceof Expr.Row row && row.names().contains(name)) {
             return row.children().get(row.names().indexOf(name));
         }
+        if (value instanceof Expr.Row row && row.names().isEmpty()) {
+            for (int i = 0; i < row.children().size(); i++) {
+                if (name.equals("f" + (i + 1))) {
+                    return row.children().get(i);
+                }
+            }
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "could not identify column \"" + name + "\" in record data type",
+                    position);
+        }
         List<RowTypes.Field> fields = RowTypes.fieldsOf(value.type());
         if (fields == null) {
             throw Errors.error(

@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -29,6 +30,7 @@ final class Grouping {
     private final List<Expr> groups;
     private final int written;
     private final List<AggregateCall> calls = new ArrayList<>();
+    private final IdentityHashMap<AggregateCall, Integer> volatileCalls = new IdentityHashMap<>();
     private final List<List<Integer>> questions = new ArrayList<>();
 
     /// @param scope of the block, for the primary keys of its tables
@@ -54,7 +56,10 @@ final class Grouping {
             return;
         }
         if (expr instanceof Expr.PendingAggregate pending) {
-            if (!calls.contains(pending.call())) {
+            if (indexOf(pending) < 0) {
+                if (Exprs.isVolatile(pending)) {
+                    volatileCalls.put(pending.call(), calls.size());
+                }
                 calls.add(pending.call());
                 collectDirect(pending.call());
             }
@@ -80,6 +85,13 @@ final class Grouping {
             return;
         }
         expr.children().forEach(each -> collect(each, inside));
+    }
+
+    /// Equal calls share a result unless they are volatile. -1 for a call that was not collected.
+    private int indexOf(Expr.PendingAggregate pending) {
+        return Exprs.isVolatile(pending)
+                ? volatileCalls.getOrDefault(pending.call(), -1)
+                : calls.indexOf(pending.call());
     }
 
     /// An ordered-set aggregate computes its direct arguments once for a group.
@@ -200,7 +212,7 @@ final class Grouping {
     /// A constant inside an expression is no group, even where GROUP BY names an equal one.
     private Expr regroupedInside(Expr expr) {
         if (expr instanceof Expr.PendingAggregate pending) {
-            return new Expr.ColumnRef(groups.size() + calls.indexOf(pending.call()), expr.type());
+            return new Expr.ColumnRef(groups.size() + indexOf(pending), expr.type());
         }
         if (expr instanceof Expr.PendingGrouping pending) {
             int place = questions.indexOf(question(pending));

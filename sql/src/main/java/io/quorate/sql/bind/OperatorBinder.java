@@ -1,5 +1,6 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.function.ResolvedOperator;
@@ -65,6 +66,15 @@ final class OperatorBinder {
         if (!name.schema().isEmpty() && !name.schema().equals(List.of("pg_catalog"))) {
             throw Errors.unsupported(
                     "an operator of schema " + String.join(".", name.schema()), name.position());
+        }
+    }
+
+    static void requireBoolean(SqlType result, int position) {
+        if (!result.sameTypeAs(SqlType.BOOL)) {
+            throw Errors.error(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "row comparison operator must yield type boolean, not type " + result.format(),
+                    position);
         }
     }
 }

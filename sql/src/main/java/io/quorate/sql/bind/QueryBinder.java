@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.function.CommonType;
 import io.quorate.sql.function.ResolvedOperator;
@@ -14,6 +15,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,8 +61,40 @@ final class QueryBinder {
         Scope scope = around.scope();
         Closure closure = new Closure(scope, around.place());
         BoundRel bound = bind(query, Scope.empty(closure, scope.commonTables()), true);
+        List<Expr> arguments = closure.argumentsOf(bound.rel());
         return new Expr.Subquery(
-                kind, bound.rel(), List.of(), List.of(), closure.argumentsOf(bound.rel()), type);
+                kind,
+                bound.rel(),
+                List.of(),
+                List.of(),
+                arguments,
+                type,
+                initPlan(bound.rel(), arguments));
+    }
+
+    private int initPlan(Rel query, List<Expr> arguments) {
+        return arguments.isEmpty() && Rels.isVolatile(query) ? binding.nextCommonTable() + 1 : 0;
+    }
+
+    /// One expression per column of a subquery that returns at most one row.
+    List<Expr> columns(Query query, ExpressionBinder around, int position) {
+        Expr.Subquery row = subquery(query, around, SubqueryKind.SCALAR, SqlType.VOID);
+        List<Expr> columns = BoundRel.references(row.query());
+        if (columns.size() == 1 || !Rels.isVolatile(row.query())) {
+            return columns.stream().map(column -> selecting(row, column)).toList();
+        }
+        if (row.initPlan() == 0) {
+            throw Errors.unsupported(
+                    "a volatile correlated subquery with several columns", position);
+        }
+        List<RowTypes.Field> fields = new ArrayList<>();
+        columns.forEach(
+                column -> fields.add(new RowTypes.Field("f" + (fields.size() + 1), column.type())));
+        return FieldAccess.all(selecting(row, new Expr.Row(columns)), fields);
+    }
+
+    private static Expr selecting(Expr.Subquery row, Expr value) {
+        return row.withQuery(new Rel.Project(row.query(), List.of(value)), value.type());
     }
 
     /// `left op ANY (query)`, one operand per column.
@@ -74,14 +108,7 @@ final class QueryBinder {
         Scope scope = around.scope();
         Closure closure = new Closure(scope, around.place());
         BoundRel bound = bind(query, Scope.empty(closure, scope.commonTables()), true);
-        if (bound.columns().size() != left.size()) {
-            throw Errors.error(
-                    ErrorCode.SYNTAX_ERROR,
-                    bound.columns().size() > left.size()
-                            ? "subquery has too many columns"
-                            : "subquery has too few columns",
-                    position);
-        }
+        requireWidth(bound.columns().size(), left.size(), position);
         OperatorBinder operators = new OperatorBinder(binding, coercer);
         List<Callee> comparisons = new ArrayList<>();
         List<Expr> operands = new ArrayList<>();
@@ -90,6 +117,7 @@ final class QueryBinder {
             SqlType type = bound.columns().get(i).type();
             ResolvedOperator resolved =
                     operators.resolve(symbol, left.get(i).type(), type, position);
+            OperatorBinder.requireBoolean(resolved.resultType(), position);
             comparisons.add(Callee.of(resolved));
             operands.add(
                     coercer.toArgument(left.get(i), resolved.argumentTypes().get(0), position));
@@ -97,13 +125,26 @@ final class QueryBinder {
         }
         BoundRel coerced =
                 bound.coerced(i -> expr -> coercer.toArgument(expr, columnTypes.get(i), position));
+        List<Expr> arguments = closure.argumentsOf(coerced.rel());
         return new Expr.Subquery(
                 kind,
                 coerced.rel(),
                 comparisons,
                 operands,
-                closure.argumentsOf(coerced.rel()),
-                SqlType.BOOL);
+                arguments,
+                SqlType.BOOL,
+                initPlan(coerced.rel(), arguments));
+    }
+
+    static void requireWidth(int columns, int operands, int position) {
+        if (columns != operands) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    columns > operands
+                            ? "subquery has too many columns"
+                            : "subquery has too few columns",
+                    position);
+        }
     }
 
     /// The type of the one column a subquery must have as a value.
@@ -117,13 +158,7 @@ final class QueryBinder {
     }
 
     static Expr.Subquery typed(Expr.Subquery subquery, SqlType type) {
-        return new Expr.Subquery(
-                subquery.kind(),
-                subquery.query(),
-                subquery.comparisons(),
-                subquery.left(),
-                subquery.arguments(),
-                type);
+        return subquery.withQuery(subquery.query(), type);
     }
 
     private BoundRel values(Query.Values values, Scope scope, boolean settled) {

@@ -199,9 +199,12 @@ final class SelectBinder {
         if (slot < 0 && name != null) {
             slot = slotByName(name, outputs, clause, position);
         }
-        return slot >= 0
-                ? outputs.get(slot).expr()
-                : coercer.settled(expressions(scope, Place.ORDER_BY).bind(expression), position);
+        if (slot >= 0) {
+            return outputs.get(slot).expr();
+        }
+        Expr key = coercer.settled(expressions(scope, Place.ORDER_BY).bind(expression), position);
+        // A key that repeats an output is that output, also when it is volatile.
+        return outputs.stream().map(Output::expr).filter(key::equals).findFirst().orElse(key);
     }
 
     /// All of the block's expressions but HAVING, which stands below the windows.

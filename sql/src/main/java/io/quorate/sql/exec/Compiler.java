@@ -182,7 +182,11 @@ public final class Compiler {
         }
 
         private Evaluator subquery(Subquery subquery) {
-            PlanNode plan = planner.plan(subquery.query());
+            PlanNode plan =
+                    planner.plan(
+                            subquery.kind() == Expr.SubqueryKind.EXISTS
+                                    ? withoutOutputs(subquery.query())
+                                    : subquery.query());
             GroupedPlan grouped =
                     subquery.arguments().isEmpty() ? null : planner.planGrouped(subquery, plan);
             Subplan subplan =
@@ -195,6 +199,24 @@ public final class Compiler {
             subplans.add(subplan);
             return subplan;
         }
+    }
+
+    /// EXISTS does not evaluate the select list of its query.
+    private static Rel withoutOutputs(Rel query) {
+        return switch (query) {
+            case Rel.Project project ->
+                    new Rel.Project(
+                            project.input(),
+                            project.expressions().stream()
+                                    .map(each ->
+                                            each instanceof Expr.Leaf
+                                                    ? each
+                                                    : Constant.nullOf(each.type()))
+                                    .toList());
+            case Rel.Limit limit when limit.offset() == null ->
+                    limit.withInputs(List.of(withoutOutputs(limit.input())));
+            default -> query;
+        };
     }
 
     private static Evaluator call(Callee callee, Evaluator[] arguments) {

@@ -3,6 +3,7 @@ package io.quorate.sql.exec;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlArray;
@@ -109,6 +110,10 @@ final class Conditions {
         }
         Implementation implementation = equality.implementation();
         boolean negated = expr.negated();
+        // A list that reads no column is evaluated whole, like an array, even after a match.
+        boolean evaluatesAll =
+                expr.values().stream().anyMatch(Exprs::hasSideEffects)
+                        && expr.values().stream().allMatch(value -> Exprs.slots(value).isEmpty());
         return (frame, row) -> {
             Object operand = children[0].evaluate(frame, row);
             boolean unknown = false;
@@ -120,6 +125,9 @@ final class Conditions {
                 if (equal == null) {
                     unknown = true;
                 } else if ((Boolean) equal) {
+                    for (int rest = i + 1; evaluatesAll && rest < children.length; rest++) {
+                        children[rest].evaluate(frame, row);
+                    }
                     return !negated;
                 }
             }

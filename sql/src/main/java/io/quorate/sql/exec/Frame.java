@@ -2,7 +2,9 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.function.CallContext;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -10,12 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// One invocation of a plan: the whole statement's, or one of a subquery's for one set of arguments.
 /// Used by one thread.
 final class Frame {
+    /// Memory or files that are released when an invocation ends.
+    interface Resource {
+        void close();
+    }
+
     private final @Nullable Run run;
     private final CallContext call;
     private final @Nullable Frame outer;
     private final @Nullable Object[] arguments;
     // Looked up by key only, never walked. Most frames keep nothing.
     private @Nullable Map<Object, Object> computed;
+    private @Nullable List<Resource> resources;
 
     private Frame(
             @Nullable Run run,
@@ -60,8 +68,23 @@ final class Frame {
     }
 
     Frame statement() {
+        return innermostWith(List.of());
+    }
+
+    /// For one round of a recursion: the same arguments, and nothing cached.
+    Frame nextRound() {
+        return invoke(arguments);
+    }
+
+    /// The innermost frame that has one of the keys, or else the statement's.
+    Frame innermostWith(List<?> keys) {
         Frame frame = this;
         while (frame.outer != null) {
+            for (Object key : keys) {
+                if (frame.own(key) != null) {
+                    return frame;
+                }
+            }
             frame = frame.outer;
         }
         return frame;
@@ -102,7 +125,25 @@ final class Frame {
         if (found == null) {
             found = maker.get();
             put(key, found);
+            if (found instanceof Resource resource) {
+                onClose(resource);
+            }
         }
         return (T) found;
+    }
+
+    void onClose(Resource resource) {
+        if (resources == null) {
+            resources = new ArrayList<>();
+        }
+        resources.add(resource);
+    }
+
+    /// Ends the invocation.
+    void close() {
+        if (resources != null) {
+            resources.forEach(Resource::close);
+            resources = null;
+        }
     }
 }

@@ -33,6 +33,7 @@ final class GroupedResults {
         Account account = frame.run().workspace().fixed();
         try {
             if (results.fill(frame, account)) {
+                frame.onClose(account::close);
                 return results;
             }
         } catch (QuorateException refused) {

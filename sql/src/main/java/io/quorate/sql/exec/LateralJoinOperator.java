@@ -12,6 +12,7 @@ final class LateralJoinOperator implements Operator {
     private final Frame frame;
     private @Nullable Object @Nullable [] leftRow;
     private @Nullable Operator right;
+    private @Nullable Frame invocation;
     private boolean matched;
 
     LateralJoinOperator(PlanNode.LateralJoin node, Frame frame) {
@@ -61,8 +62,8 @@ final class LateralJoinOperator implements Operator {
         }
         Cancellation.step();
         matched = false;
-        Operator opened =
-                Operators.create(node.right(), frame.invoke(Evaluator.all(arguments, frame, row)));
+        invocation = frame.invoke(Evaluator.all(arguments, frame, row));
+        Operator opened = Operators.create(node.right(), invocation);
         right = opened;
         opened.open();
         return true;
@@ -73,6 +74,9 @@ final class LateralJoinOperator implements Operator {
         right = null;
         if (running != null) {
             running.close();
+        }
+        if (invocation != null) {
+            invocation.close();
         }
     }
 

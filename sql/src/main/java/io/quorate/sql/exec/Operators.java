@@ -52,8 +52,7 @@ final class Operators {
             case PlanNode.SetOperation operation -> new SetOperationOperator(operation, frame);
             case PlanNode.With with -> new CommonOperators.WithOperator(with, frame);
             case PlanNode.CommonScan scan -> new CommonOperators.ScanOperator(scan, frame);
-            case PlanNode.Recursive recursive ->
-                    new CommonOperators.RecursiveOperator(recursive, frame);
+            case PlanNode.Recursive recursive -> new RecursiveOperator(recursive, frame);
             case PlanNode.LockRows lock ->
                     new LockRowsOperator(create(lock.input(), frame), lock, frame);
             case PlanNode.Insert insert -> {

@@ -280,7 +280,8 @@ public sealed interface PlanNode {
         }
     }
 
-    record CommonPlan(int id, String name, PlanNode plan) {
+    /// @param once whether all invocations of the query around it share one execution
+    record CommonPlan(int id, String name, PlanNode plan, boolean once) {
         boolean changes() {
             return plan instanceof Insert || plan instanceof Update || plan instanceof Delete;
         }

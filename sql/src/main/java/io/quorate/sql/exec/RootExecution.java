@@ -63,6 +63,7 @@ final class RootExecution implements Execution {
     public void close() {
         if (state == State.OPEN) {
             root.close();
+            frame.close();
         }
         state = State.DONE;
     }

@@ -6,7 +6,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Subquery;
-import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.spill.Account;
 import io.quorate.sql.spill.HeapSize;
@@ -15,28 +14,28 @@ import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A subquery in an expression. What it gives for the same arguments is computed once: for the whole
-/// statement where it needs none, and else for as many different arguments as [#MEMO_MAX]; or for all of them
-/// together, see [GroupedResults].
+/// A subquery in an expression, run when its value is first needed.
+///
+/// Without arguments it runs once, volatile or not, and again only if a common table that it reads is
+/// recomputed. A volatile one runs for each row if it refers to the row, and once per invocation of the
+/// enclosing query if it refers only to queries further out. Others go through a [SubqueryCache].
 final class Subplan implements Evaluator {
-    private static final int MEMO_MAX = 10_000;
+    private record InitPlanKey(int id) {}
 
     private final Subquery subquery;
     private final PlanNode plan;
     private final @Nullable GroupedPlan grouped;
     private final Evaluator[] left;
     private final Evaluator[] arguments;
-    private final SqlType[] argumentTypes;
+    private final Object cacheKey;
+    private final boolean readsRow;
     private final boolean isVolatile;
-    private final boolean readsOuterTables;
+    private final List<CommonTable.Key> outerTables;
     private final SqlType @Nullable [] hashTypes;
 
     Subplan(
@@ -50,9 +49,11 @@ final class Subplan implements Evaluator {
         this.grouped = grouped;
         this.left = left;
         this.arguments = arguments;
-        this.argumentTypes = subquery.arguments().stream().map(Expr::type).toArray(SqlType[]::new);
+        this.cacheKey = subquery.initPlan() == 0 ? this : new InitPlanKey(subquery.initPlan());
+        this.readsRow = !subquery.arguments().stream().allMatch(Expr.Correlated.class::isInstance);
         this.isVolatile = Rels.isVolatile(subquery.query());
-        this.readsOuterTables = readsOuterTables(subquery.query());
+        this.outerTables =
+                Rels.outerTables(subquery.query()).stream().map(CommonTable.Key::new).toList();
         this.hashTypes = hashTypes(subquery);
     }
 
@@ -70,7 +71,7 @@ final class Subplan implements Evaluator {
 
     /// Whether it runs once for the statement.
     boolean isIndependent() {
-        return arguments.length == 0 && !isVolatile;
+        return arguments.length == 0;
     }
 
     @Override
@@ -88,54 +89,42 @@ final class Subplan implements Evaluator {
         @Nullable Object compute(Frame frame);
     }
 
-    /// The results of this subquery in a frame, by arguments.
-    private static final class Memo {
-        private final Map<GroupKey, @Nullable Object> results = new HashMap<>();
-        private final Account account;
-        private long runs;
-        private @Nullable GroupedResults all;
-
-        Memo(Account account) {
-            this.account = account;
-        }
-
-        void keep(GroupKey key, @Nullable Object result) {
-            long bytes = key.heapBytes() + HeapSize.MAP_ENTRY + HeapSize.of(result);
-            if (key.values().length == 0) {
-                account.take(bytes);
-            } else if (results.size() == MEMO_MAX
-                    || result instanceof Answers answers && answers.rows.isOnDisk()
-                    || !account.tryTake(bytes)) {
-                return;
-            }
-            results.put(key, result);
-            if (result instanceof Answers answers) {
-                answers.isKept = true;
-            }
-        }
-    }
-
     private @Nullable Object memo(Frame frame, @Nullable Object[] values, Computation computation) {
-        if (isVolatile) {
-            return computation.compute(frame.invoke(values));
+        if (isVolatile && readsRow) {
+            return run(frame, values, computation);
         }
-        Frame home = readsOuterTables ? frame : frame.statement();
-        Memo memo = home.kept(this, () -> new Memo(home.run().workspace().fixed()));
-        GroupKey key = new GroupKey(argumentTypes, values);
-        if (memo.results.containsKey(key)) {
-            return memo.results.get(key);
+        Frame home = isVolatile && values.length > 0 ? frame : frame.innermostWith(outerTables);
+        SubqueryCache cache =
+                home.kept(cacheKey, () -> new SubqueryCache(home.run().workspace().fixed()));
+        List<@Nullable Object> key = SubqueryCache.keyOf(isVolatile ? NO_ROW : values);
+        if (key != null && cache.contains(key)) {
+            return cache.get(key);
         }
-        GroupedPlan together = grouped;
-        if (together != null && memo.runs++ == together.worthwhileRuns()) {
-            memo.all = GroupedResults.tryCompute(together, home);
-        }
-        GroupedResults all = memo.all;
+        GroupedResults all = grouped == null ? null : cache.afterMiss(grouped, home);
         if (all != null) {
             return all.valueIn(frame.invoke(values));
         }
-        Object result = computation.compute(frame.invoke(values));
-        memo.keep(key, result);
+        Object result = run(frame, values, computation);
+        if (key == null) {
+            return result;
+        }
+        if (result instanceof Answers answers) {
+            answers.isKept =
+                    (key.isEmpty() || !answers.rows.isOnDisk()) && cache.tryPut(key, answers);
+        } else {
+            cache.tryPut(key, result);
+        }
         return result;
+    }
+
+    private static @Nullable Object run(
+            Frame frame, @Nullable Object[] values, Computation computation) {
+        Frame invocation = frame.invoke(values);
+        try {
+            return computation.compute(invocation);
+        } finally {
+            invocation.close();
+        }
     }
 
     private @Nullable Object scalar(Frame frame) {
@@ -181,7 +170,7 @@ final class Subplan implements Evaluator {
     }
 
     /// The rows of a quantified subquery, looked up where its comparison allows.
-    private static final class Answers {
+    private static final class Answers implements Frame.Resource {
         private final HeldRows rows;
         private final Account account;
         private final Set<GroupKey> keys = new HashSet<>();
@@ -209,7 +198,8 @@ final class Subplan implements Evaluator {
             }
         }
 
-        void close() {
+        @Override
+        public void close() {
             rows.close();
             account.close();
         }
@@ -296,23 +286,5 @@ final class Subplan implements Evaluator {
             types.add(type);
         }
         return GroupKey.types(types);
-    }
-
-    /// Whether it reads common tables that are defined around it.
-    private static boolean readsOuterTables(Rel query) {
-        Set<Integer> defined = new HashSet<>();
-        Map<Integer, Boolean> read = new LinkedHashMap<>();
-        Rels.walk(
-                query,
-                rel -> {
-                    switch (rel) {
-                        case Rel.CommonScan scan -> read.put(scan.id(), true);
-                        case Rel.With with ->
-                                with.tables().forEach(table -> defined.add(table.id()));
-                        case Rel.Recursive recursive -> defined.add(recursive.id());
-                        default -> {}
-                    }
-                });
-        return !defined.containsAll(read.keySet());
     }
 }

@@ -117,11 +117,7 @@ final class TextFunctions {
                 (c, a) -> {
                     String text = textAt(a, 0);
                     long count = longAt(a, 1);
-                    // As in PostgreSQL, the least integer has no negation and leaves nothing out.
-                    long start =
-                            count == Integer.MIN_VALUE
-                                    ? 1
-                                    : count < 0 ? 1 - count : length(text) - count + 1;
+                    long start = count < 0 ? 1 - count : length(text) - count + 1;
                     return substring(text, Math.max(1, start), null);
                 });
         registry.function(

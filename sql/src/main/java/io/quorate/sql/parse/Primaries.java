@@ -171,7 +171,7 @@ final class Primaries {
         if (token.is("interval")) {
             return interval();
         }
-        TypeName name = grammar.types.builtIn();
+        TypeName name = grammar.types.ofLiteral();
         Token string = tokens.expect(TokenKind.STRING);
         return new Expression.Cast(string(string), name, token.position());
     }

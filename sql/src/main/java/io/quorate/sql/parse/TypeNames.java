@@ -190,6 +190,15 @@ final class TypeNames {
         return TypeName.system(bits <= FLOAT4_BITS_MAX ? "float4" : "float8", position);
     }
 
+    /// The type before a string. Unlike elsewhere, `char` and `bit` without a length take any length.
+    TypeName ofLiteral() {
+        TypeName type = builtIn();
+        boolean isImplied =
+                type.modifiers().size() == 1
+                        && type.modifiers().getFirst().position() == type.position();
+        return isImplied ? TypeName.system(type.name().last(), type.position()) : type;
+    }
+
     private TypeName bit(int position) {
         if (tokens.accept("varying")) {
             return system("varbit", modifiers(), position);

@@ -325,7 +325,7 @@ final class PhysicalPlanner {
         List<Expr> needed = new ArrayList<>();
         for (Expr expr : expressions) {
             needed.add(
-                    wanted.get(needed.size()) || Exprs.isVolatile(expr)
+                    wanted.get(needed.size()) || Exprs.hasSideEffects(expr)
                             ? expr
                             : Expr.Constant.nullOf(expr.type()));
         }
@@ -494,10 +494,18 @@ final class PhysicalPlanner {
         List<PlanNode.CommonPlan> tables = new ArrayList<>();
         for (Rel.CommonTable table : with.tables()) {
             PlanNode plan = plan(withRows(table.rel(), tables));
-            tables.add(new PlanNode.CommonPlan(table.id(), table.name(), plan));
+            tables.add(
+                    new PlanNode.CommonPlan(table.id(), table.name(), plan, runsOnce(table.rel())));
         }
         PlanNode body = plan(withRows(with.body(), tables));
         return new PlanNode.With(tables, body, body.rows());
+    }
+
+    /// A volatile WITH query that depends on nothing around it is not repeated with its subquery.
+    private static boolean runsOnce(Rel query) {
+        return Rels.isVolatile(query)
+                && !Rels.isCorrelated(query)
+                && Rels.outerTables(query).isEmpty();
     }
 
     /// The relation knowing how many rows to expect of common tables.

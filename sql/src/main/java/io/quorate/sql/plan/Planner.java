@@ -127,14 +127,15 @@ public final class Planner {
     private PlanNode with(List<Rel.CommonTable> tables, PlanNode body) {
         List<PlanNode.CommonPlan> plans = new ArrayList<>();
         for (Rel.CommonTable table : tables) {
-            plans.add(new PlanNode.CommonPlan(table.id(), table.name(), query(table.rel())));
+            plans.add(new PlanNode.CommonPlan(table.id(), table.name(), query(table.rel()), false));
         }
         return plans.isEmpty() ? body : new PlanNode.With(plans, body, body.rows());
     }
 
     /// A relation from its beginning. What has nothing to move goes without Calcite, whose price is that of
     /// several short statements: that is every statement about one table, and most joins of tables.
-    private PlanNode query(Rel rel) {
+    private PlanNode query(Rel bound) {
+        Rel rel = VolatileOutputs.postponed(bound);
         Rel unnested = rules.contains(PlannerRule.UNNEST_SUBQUERIES) ? Unnesting.apply(rel) : rel;
         Rel folded = ConstantFolding.apply(unnested);
         Rel factored =

@@ -211,7 +211,8 @@ final class RegionWork {
             Computed limit,
             @Nullable Computed offset,
             double keptRows) {
-        if (!(input instanceof PlanNode.Gather gather)
+        if (isVolatile(limit, offset)
+                || !(input instanceof PlanNode.Gather gather)
                 || !isPlain(gather)
                 || !(gather.fragment().output() instanceof Output.Rows rows)) {
             return input;
@@ -239,7 +240,9 @@ final class RegionWork {
     /// @param keptRows how many it is expected to keep
     static PlanNode limit(
             PlanNode input, Computed limit, @Nullable Computed offset, double keptRows) {
-        return input instanceof PlanNode.Gather gather && isPlain(gather)
+        return input instanceof PlanNode.Gather gather
+                        && isPlain(gather)
+                        && !isVolatile(limit, offset)
                 ? new PlanNode.Gather(
                         gather.part(),
                         gather.scan(),
@@ -250,6 +253,11 @@ final class RegionWork {
                         offset,
                         keptRows)
                 : input;
+    }
+
+    /// A limit that is pushed down is evaluated a second time.
+    private static boolean isVolatile(Computed limit, @Nullable Computed offset) {
+        return Exprs.isVolatile(limit.expr()) || offset != null && Exprs.isVolatile(offset.expr());
     }
 
     /// Whether it gives all rows that pass the filter, in the order of their keys.

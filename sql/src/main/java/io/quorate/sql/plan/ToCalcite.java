@@ -79,7 +79,8 @@ final class ToCalcite {
     }
 
     private static boolean isPure(Rel rel) {
-        return Rels.expressions(rel).stream().noneMatch(Exprs::isVolatile);
+        return Rels.expressions(rel).stream()
+                .noneMatch(rel instanceof Rel.Project ? Exprs::hasSideEffects : Exprs::isVolatile);
     }
 
     private RelNode opaque(Rel rel) {

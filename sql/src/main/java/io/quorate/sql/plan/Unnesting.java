@@ -8,6 +8,8 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +30,49 @@ final class Unnesting {
         for (Expr conjunct : Exprs.conjuncts(filter.condition())) {
             Rel joined = join(input, conjunct);
             if (joined == null) {
-                kept.add(conjunct);
+                kept.add(asKeyLookup(filter.input(), conjunct));
             } else {
                 input = joined;
             }
         }
         return kept.isEmpty() ? input : new Rel.Filter(input, Exprs.and(kept));
+    }
+
+    /// `key IN (SELECT … LIMIT n FOR UPDATE)` cannot become a join, which might run the query again or in part.
+    /// As `key = ANY (ARRAY(SELECT …))` it runs once and the rows are found by their primary key.
+    private static Expr asKeyLookup(Rel input, Expr conjunct) {
+        if (!(conjunct instanceof Subquery in)
+                || in.kind() != SubqueryKind.ANY
+                || in.initPlan() == 0
+                || in.left().size() != 1
+                || !in.comparisons().getFirst().isOperator("=")
+                || !leadsPrimaryKey(input, in.left().getFirst())) {
+            return conjunct;
+        }
+        SqlType element = in.query().types().getFirst().withTypmod(-1);
+        SqlType array = element.isArray() ? null : SqlType.arrayOf(element);
+        return array == null
+                ? conjunct
+                : new Expr.QuantifiedArray(
+                        in.comparisons().getFirst(),
+                        false,
+                        in.left().getFirst(),
+                        new Subquery(
+                                SubqueryKind.ARRAY,
+                                in.query(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                array,
+                                in.initPlan()));
+    }
+
+    private static boolean leadsPrimaryKey(Rel input, Expr expr) {
+        return input instanceof Rel.Scan scan
+                && scan.relation() instanceof TableDescriptor table
+                && !table.hasHiddenRowId()
+                && expr instanceof Expr.ColumnRef column
+                && column.slot() == table.positionsOf(table.primary())[0];
     }
 
     /// Rows without columns have nothing to join by, and Calcite stumbles over them.
@@ -111,7 +150,7 @@ final class Unnesting {
     }
 
     private static boolean isVolatile(Subquery subquery) {
-        return Exprs.isVolatile(subquery);
+        return Exprs.hasSideEffects(subquery);
     }
 
     private static @Nullable Core core(Rel query) {

@@ -51,7 +51,7 @@ public interface ObjectNames {
                     }
                     SqlType type =
                             regType.oid() == SqlType.REGTYPE.oid() ? Types.byOid((int) oid) : null;
-                    return type == null ? null : type.format();
+                    return type == null ? null : type.format().replace("bpchar", "character");
                 }
 
                 @Override

@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Type names as SQL spells them, in both directions.
 public final class TypeNames {
+    private static final Pattern CATALOG_PREFIX =
+            Pattern.compile("^(\"pg_catalog\"|(?i:pg_catalog))\\s*\\.\\s*");
     private static final int PRECISION_MAX = 6;
 
     /// SQL's spellings that differ from `pg_type.typname`.
@@ -90,15 +93,13 @@ public final class TypeNames {
     }
 
     private static @Nullable SqlType scalar(String text, List<Integer> modifiers) {
-        String name = text.strip();
+        String name = CATALOG_PREFIX.matcher(text.strip()).replaceFirst("");
         if (name.startsWith("\"") && name.endsWith("\"") && name.length() > 2) {
             SqlType type = Types.byName(name.substring(1, name.length() - 1));
             return type == null ? null : withModifiers(type, modifiers);
         }
         name = name.toLowerCase(Locale.ROOT).replaceAll("\\s+", " ");
-        if (name.startsWith("pg_catalog.")) {
-            return scalar(name.substring("pg_catalog.".length()), modifiers);
-        }
+
         return resolve(name, modifiers);
     }
 

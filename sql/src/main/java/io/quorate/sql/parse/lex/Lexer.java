@@ -134,7 +134,15 @@ public final class Lexer implements LexicalErrors {
                 case 'e', 'E':
                     return string(start, literals.escaped(start + 2, start));
                 case 'n', 'N':
-                    return string(start, literals.plain(start + 2, start));
+                    // Short for NCHAR '…'.
+                    at++;
+                    return new Token(
+                            TokenKind.KEYWORD,
+                            "nchar",
+                            Keyword.of("nchar"),
+                            start,
+                            at,
+                            position(start));
                 case 'b', 'B':
                     String bits = literals.bits(start + 2, start, "bit");
                     return literal(TokenKind.BINARY_STRING, start, bits);
