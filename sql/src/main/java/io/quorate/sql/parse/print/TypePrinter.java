@@ -47,6 +47,10 @@ final class TypePrinter {
 
     private static @Nullable String spelling(TypeName type) {
         List<String> parts = type.name().parts();
+        if (type.modifiers().isEmpty() && List.of("bpchar", "bit").contains(parts.getLast())) {
+            // SQL's spelling would mean a length of 1.
+            return null;
+        }
         return parts.size() == 2 && parts.getFirst().equals("pg_catalog")
                 ? SPELLINGS.get(parts.getLast())
                 : null;
