@@ -1,6 +1,14 @@
 package io.quorate.raftstore.raft;
 
+import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.progress.Members;
+import io.quorate.raftstore.raft.progress.Members.Role;
+import io.quorate.raftstore.raft.quorum.Majority;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// The membership of a group, as persisted and as carried by snapshots. Ids are sorted, unique.
 ///
@@ -29,5 +37,29 @@ public record ConfState(
     /// A plain configuration of voters only.
     public static ConfState ofVoters(List<Long> voters) {
         return new ConfState(voters, List.of(), List.of(), List.of(), false);
+    }
+
+    static ConfState of(Members members) {
+        List<Long> nonVoters = members.withRole(Role.LEARNER);
+        return new ConfState(
+                members.withRole(Role.VOTER),
+                Arrays.stream(members.quorum().outgoing().voters()).boxed().toList(),
+                nonVoters.stream().filter(members::isLearner).toList(),
+                nonVoters.stream().filter(members.quorum()::contains).toList(),
+                members.autoLeave());
+    }
+
+    Members toMembers() {
+        Map<Long, Role> roles = new TreeMap<>();
+        learners.forEach(peer -> roles.put(peer, Role.LEARNER));
+        learnersNext.forEach(peer -> roles.put(peer, Role.LEARNER));
+        Check.that(
+                Collections.disjoint(roles.keySet(), voters)
+                        && Collections.disjoint(learners, votersOutgoing)
+                        && votersOutgoing.containsAll(learnersNext),
+                "each peer has one role: %s",
+                this);
+        voters.forEach(peer -> roles.put(peer, Role.VOTER));
+        return new Members(roles, Majority.of(votersOutgoing), autoLeave);
     }
 }

@@ -46,26 +46,26 @@ final class Election {
                 && replica.electionElapsed < replica.config.electionTicks();
     }
 
-    /// Answers a request for a vote in the current term, or for a pre-vote.
+    /// Answers a request for a vote or a pre-vote. Only a vote binds this replica.
     void receiveRequest(Message.VoteRequest request) {
-        boolean free =
-                replica.vote() == request.from()
-                        || (replica.vote() == Raft.NONE && replica.leader() == Raft.NONE)
-                        || (request.preVote() && request.term() > replica.term());
-        if (free && replica.log.isUpToDate(request.logTerm(), request.index())) {
-            // A pre-vote answers in the term asked about, lest the candidate take it for stale.
-            reply(request, request.term(), false);
-            if (!request.preVote()) {
-                replica.castVote(request.from());
-            }
-        } else {
-            reply(request, replica.term(), true);
+        boolean granted =
+                isVoteAvailable(request.term(), request.from())
+                        && replica.log.isUpToDate(request.logTerm(), request.index());
+        if (granted && !request.preVote()) {
+            replica.castVote(request.from());
         }
+        // A grant names the term it is for; a refusal tells the candidate of this replica's.
+        reply(request, granted ? request.term() : replica.term(), !granted);
     }
 
-    /// Refuses a pre-vote from an earlier term, so that the candidate learns of this one.
-    void refuseStalePreVote(Message.VoteRequest request) {
-        reply(request, replica.term(), true);
+    /// Past terms are closed and future ones open. The current one is open until it has a vote or a leader.
+    private boolean isVoteAvailable(long term, long candidate) {
+        if (term != replica.term()) {
+            return term > replica.term();
+        }
+        return replica.vote() == Raft.NONE
+                ? replica.leader() == Raft.NONE
+                : replica.vote() == candidate;
     }
 
     /// Counts a vote; one that this replica does not campaign for any more is ignored.
@@ -84,8 +84,8 @@ final class Election {
         if (replica.role() != asking) {
             return;
         }
-        replica.tracker.recordVote(reply.from(), !reply.rejected());
-        VoteResult result = replica.tracker.voteResult();
+        replica.tally.record(reply.from(), !reply.rejected());
+        VoteResult result = replica.tally.result(replica.tracker.members().quorum());
         switch (result) {
             case WON -> {
                 if (reply.preVote()) {

@@ -1,7 +1,5 @@
 package io.quorate.raftstore.raft;
 
-import java.util.List;
-
 /// The follower's side of the log: taking over what the leader of the current term sends.
 final class Following {
     private final Replica replica;
@@ -57,34 +55,25 @@ final class Following {
         }
     }
 
+    /// A snapshot proves that its last entry is committed. The log is replaced only if it lacks that entry (Raft paper,
+    /// figure 13). A snapshot whose configuration omits this replica is ignored.
     void receiveSnapshot(Message.InstallSnapshot install) {
-        boolean restored = restore(install.snapshot());
-        accept(install.from(), restored ? replica.log.lastIndex() : replica.log.commit());
-    }
-
-    /// Replaces the log by a snapshot, unless the log has all of it.
-    private boolean restore(Snapshot snapshot) {
         RaftLog log = replica.log;
-        if (snapshot.index() <= log.commit() || !isMemberIn(snapshot.confState())) {
-            return false;
-        }
-        if (log.matches(snapshot.index(), snapshot.term())) {
+        Snapshot snapshot = install.snapshot();
+        if (snapshot.confState().toMembers().all().contains(replica.id)) {
+            boolean covered =
+                    snapshot.index() <= log.commit()
+                            || log.matches(snapshot.index(), snapshot.term());
+            if (!covered) {
+                log.restore(replica.term(), snapshot);
+                membership.restore(snapshot.confState());
+            }
             log.commitTo(snapshot.index());
-            return false;
         }
-        log.restore(replica.term(), snapshot);
-        membership.restore(snapshot.confState());
-        return true;
+        accept(install.from(), log.commit());
     }
 
-    /// Whether a configuration has this replica: a snapshot that leaves it out is not for it.
-    private boolean isMemberIn(ConfState confState) {
-        return List.of(confState.voters(), confState.votersOutgoing(), confState.learners())
-                .stream()
-                .anyMatch(peers -> peers.contains(replica.id));
-    }
-
-    private void accept(long leader, long index) {
+    void accept(long leader, long index) {
         replica.outbox.send(
                 new Message.AppendReply(replica.id, leader, replica.term(), index, false, 0, 0));
     }

@@ -2,8 +2,6 @@ package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.raft.progress.Progress;
-import io.quorate.raftstore.raft.progress.ProgressState;
-import io.quorate.raftstore.raft.quorum.VoteResult;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -252,8 +250,7 @@ final class Leases {
                 || replica.transferee != Raft.NONE
                 || !replica.rounds.isIdle()
                 || replica.tracker.members().quorum().isJoint()
-                || replica.tracker.members().quorum().voteResult(this::promised)
-                        != VoteResult.WON) {
+                || !replica.tracker.members().quorum().isMetBy(this::promised)) {
             return false;
         }
         for (var member : replica.tracker.progress().entrySet()) {
@@ -286,19 +283,18 @@ final class Leases {
     }
 
     private boolean hasEverything(Progress progress) {
-        return progress.match() == replica.log.lastIndex()
-                && progress.state() == ProgressState.REPLICATE;
+        return progress.isCaughtUp(replica.log.lastIndex());
     }
 
     private boolean isSupported() {
-        return replica.tracker.members().quorum().voteResult(this::supports) == VoteResult.WON;
+        return replica.tracker.members().quorum().isMetBy(this::supports);
     }
 
-    private Boolean supports(long peer) {
+    private boolean supports(long peer) {
         return peer == replica.id || support.received(peer) != 0;
     }
 
-    private Boolean promised(long peer) {
+    private boolean promised(long peer) {
         return peer == replica.id || isPromisedBy(peer);
     }
 }

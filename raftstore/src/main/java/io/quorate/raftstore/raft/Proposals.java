@@ -91,7 +91,7 @@ final class Proposals {
         if (replica.transferee != Raft.NONE) {
             return new Refused(Reason.TRANSFERRING);
         }
-        if (membership.refusal(change) != null) {
+        if (!membership.admits(change)) {
             return new Refused(Reason.CONF_CHANGE_REFUSED);
         }
         long index = replica.log.lastIndex() + 1;

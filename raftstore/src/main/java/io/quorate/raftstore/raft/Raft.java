@@ -3,7 +3,6 @@ package io.quorate.raftstore.raft;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.raft.progress.Progress;
-import io.quorate.raftstore.raft.progress.ProgressState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -146,7 +145,7 @@ public final class Raft {
     public void reportUnreachable(long peer) {
         @Nullable Progress progress = replica.tracker.of(peer);
         if (replica.isLeader() && progress != null) {
-            replication.unreachable(progress);
+            progress.unreachable();
         }
         invariants.check();
     }
@@ -157,7 +156,7 @@ public final class Raft {
     public void reportSnapshot(long peer, boolean arrived) {
         @Nullable Progress progress = replica.tracker.of(peer);
         if (replica.isLeader() && progress != null) {
-            replication.snapshotReported(progress, arrived);
+            progress.snapshotFinished(arrived);
         }
         invariants.check();
     }
@@ -306,7 +305,7 @@ public final class Raft {
     }
 
     public ConfState confState() {
-        return ConfChanger.describe(replica.tracker.members());
+        return ConfState.of(replica.tracker.members());
     }
 
     /// What a leader knows of each member's log, by id; empty on others.
@@ -364,7 +363,7 @@ public final class Raft {
                 .progress()
                 .forEach((peer, progress) -> {
                     if (replica.leases.isPromisedBy(peer)) {
-                        progress.setActive(true);
+                        progress.markActive();
                     }
                 });
         if (!replica.tracker.quorumActive()) {
@@ -383,6 +382,6 @@ public final class Raft {
                 progress.match(),
                 progress.next(),
                 progress.wasActiveLately() || replica.leases.isPromisedBy(peer),
-                progress.state() == ProgressState.SNAPSHOT);
+                progress.awaitsSnapshot());
     }
 }

@@ -1,30 +1,39 @@
 package io.quorate.raftstore.raft;
 
 import io.quorate.common.check.Check;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The log of one replica: what the storage holds, then the unstable tail; and how much of it is
+/// The log of one replica: what the storage holds, then the [LogTail]; and how much of it is
 /// committed, handed out for applying, and applied.
 ///
 /// Invariants: `applied <= handedOut <= commit <= lastIndex`; indexes have no gap and terms never
 /// fall; nothing at or below `commit` is ever replaced.
 final class RaftLog {
     private final RaftStorage storage;
-    private final UnstableLog unstable;
     private final Applying applying;
     private final boolean applyBeforeDurable;
     private long commit;
     private long handedOut;
     private long applied;
+    private LogTail tail;
+
+    /// Marks the start of the log until the driver has installed it.
+    private @Nullable Snapshot installing;
+
+    /// The next Ready writes this snapshot, if any, and then the entries from `writeFrom` on.
+    private @Nullable Snapshot snapshotToWrite;
+
+    private long writeFrom;
 
     /// The term of the latest leader of whose log this one is known to be a prefix.
     private long leaderTerm;
 
     RaftLog(RaftStorage storage, HardState hardState, RaftConfig config) {
         this.storage = storage;
-        this.unstable = new UnstableLog(storage.lastIndex() + 1);
+        this.tail = new LogTail(storage.lastIndex());
+        this.writeFrom = tail.end();
         this.applying = new Applying(config.maxApplyingBytes());
         this.applyBeforeDurable = config.applyBeforeDurable();
         long start = storage.firstIndex() - 1;
@@ -39,12 +48,11 @@ final class RaftLog {
     }
 
     long firstIndex() {
-        Snapshot pending = unstable.pendingSnapshot();
-        return pending != null ? pending.index() + 1 : storage.firstIndex();
+        return installing != null ? installing.index() + 1 : storage.firstIndex();
     }
 
     long lastIndex() {
-        return unstable.end() - 1;
+        return tail.end() - 1;
     }
 
     long lastTerm() {
@@ -65,7 +73,7 @@ final class RaftLog {
 
     /// The last index given to the driver for writing; at or above the last durable one.
     long lastHandedOutForWriting() {
-        return unstable.handedOut() - 1;
+        return writeFrom - 1;
     }
 
     /// Whether the term at `index` is known: from just before the first entry to the last.
@@ -75,12 +83,13 @@ final class RaftLog {
 
     /// The term at an index of which it is known.
     long term(long index) {
-        long term = unstable.maybeTerm(index);
-        if (term >= 0) {
-            return term;
+        if (index >= tail.first()) {
+            return tail.term(index);
         }
         Check.that(knowsTerm(index), "the term of %s is known up to %s", index, lastIndex());
-        return storage.term(index);
+        return installing != null && installing.index() == index
+                ? installing.term()
+                : storage.term(index);
     }
 
     boolean matches(long index, long term) {
@@ -97,11 +106,21 @@ final class RaftLog {
     /// The largest index up to `index` whose term is at most `term`: entries after it cannot agree
     /// with a log that has `term` at `index`.
     long lastIndexNotAfterTerm(long index, long term) {
-        long candidate = index;
-        while (candidate > 0 && knowsTerm(candidate) && term(candidate) > term) {
-            candidate--;
+        if (!knowsTerm(index)) {
+            return index;
         }
-        return candidate;
+        // Terms never fall, and compacted entries count as term zero, so bisection applies.
+        long low = 0;
+        long high = index;
+        while (low < high) {
+            long middle = (low + high + 1) >>> 1;
+            if (termOrZero(middle) <= term) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
     }
 
     /// The term at `index`, zero where it is not known.
@@ -121,24 +140,19 @@ final class RaftLog {
                 "entries [%s, %s) are in the log",
                 low,
                 high);
-        long offset = unstable.offset();
-        if (low >= offset) {
-            return limit(unstable.slice(low, high), maxBytes);
+        List<Entry> stored = List.of();
+        if (low < tail.first()) {
+            stored = storage.entries(low, Math.min(high, tail.first()), maxBytes);
+            Check.that(!stored.isEmpty(), "the storage has entry %s", low);
         }
-        long stableHigh = Math.min(high, offset);
-        List<Entry> stable = storage.entries(low, stableHigh, maxBytes);
-        Check.that(!stable.isEmpty(), "the storage has entry %s", low);
-        if (high <= offset || stable.size() < stableHigh - low) {
-            return stable;
+        long reached = low + stored.size();
+        if (reached == high || reached < tail.first()) {
+            return stored;
         }
-        long left = maxBytes - EntryRun.sizeBytes(stable);
-        List<Entry> tail = unstable.slice(offset, high);
-        if (left <= 0 || tail.getFirst().sizeBytes() > left) {
-            return stable;
-        }
-        List<Entry> joined = new ArrayList<>(stable);
-        joined.addAll(limit(tail, left));
-        return joined;
+        List<Entry> recent = limit(tail.read(reached, high), maxBytes);
+        return stored.isEmpty()
+                ? recent
+                : limit(Stream.concat(stored.stream(), recent.stream()).toList(), maxBytes);
     }
 
     /// A leader appends to its own log.
@@ -146,7 +160,7 @@ final class RaftLog {
         Check.that(entries.getFirst().index() == lastIndex() + 1, "a leader never truncates");
         leaderTerm = term;
         checkTerms(lastTerm(), entries);
-        unstable.truncateAndAppend(entries);
+        tail.put(entries);
     }
 
     /// A follower takes over what the leader of `leader` term sent, if it follows on `(prevTerm,
@@ -172,7 +186,8 @@ final class RaftLog {
                         "the leader of %s contradicts itself at %s",
                         leader,
                         entry.index());
-                unstable.truncateAndAppend(entries.subList(i, entries.size()));
+                tail.put(entries.subList(i, entries.size()));
+                writeFrom = Math.min(writeFrom, entry.index());
                 break;
             }
         }
@@ -195,51 +210,58 @@ final class RaftLog {
     void restore(long leader, Snapshot snapshot) {
         Check.that(snapshot.index() > commit, "a snapshot never takes back what is committed");
         leaderTerm = leader;
-        unstable.restore(snapshot);
+        installing = snapshot;
+        snapshotToWrite = snapshot;
+        tail = new LogTail(snapshot.index());
+        writeFrom = tail.end();
         commit = snapshot.index();
     }
 
     /// Whether a snapshot is waiting to be installed.
     boolean hasPendingSnapshot() {
-        return unstable.pendingSnapshot() != null;
+        return installing != null;
     }
 
     @Nullable Snapshot snapshotToSend() {
-        Snapshot pending = unstable.pendingSnapshot();
-        return pending != null ? pending : storage.snapshot();
+        return installing != null ? installing : storage.snapshot();
     }
 
     boolean hasUnhandedWrites() {
-        return unstable.snapshotNotHandedOut() != null || unstable.handedOut() < unstable.end();
+        return snapshotToWrite != null || writeFrom < tail.end();
     }
 
     List<Entry> entriesToWrite() {
-        return unstable.notHandedOut();
+        return tail.read(writeFrom, tail.end());
     }
 
     @Nullable Snapshot snapshotToWrite() {
-        return unstable.snapshotNotHandedOut();
+        return snapshotToWrite;
     }
 
     /// What becomes durable with everything handed out so far; null if all is durable already.
     @Nullable LogMark markToAwait() {
-        return unstable.isEmpty() ? null : new LogMark(leaderTerm, lastIndex());
+        return tail.isEmpty() ? null : new LogMark(leaderTerm, lastIndex());
     }
 
     void writesHandedOut() {
-        unstable.handOut();
+        snapshotToWrite = null;
+        writeFrom = tail.end();
     }
 
     /// Takes note of a durable mark; one of an earlier leader says nothing about this log.
     void durable(long markTerm, long index) {
         Check.that(markTerm <= leaderTerm, "mark of %s is not ahead", markTerm, leaderTerm);
         if (markTerm == leaderTerm) {
-            unstable.stableTo(index);
+            Check.that(index < writeFrom, "only what was handed out becomes durable: %s", index);
+            tail.release(index);
         }
     }
 
     void snapshotDurable(long index) {
-        unstable.snapshotStable(index);
+        if (installing != null && installing.index() == index) {
+            Check.that(snapshotToWrite == null, "only a snapshot that was handed out is installed");
+            installing = null;
+        }
         if (index > applied) {
             applied(index);
         }
@@ -296,7 +318,7 @@ final class RaftLog {
         if (hasPendingSnapshot()) {
             return handedOut;
         }
-        return applyBeforeDurable ? commit : Math.min(commit, unstable.offset() - 1);
+        return applyBeforeDurable ? commit : Math.min(commit, tail.first() - 1);
     }
 
     private static void checkTerms(long prevTerm, List<Entry> entries) {

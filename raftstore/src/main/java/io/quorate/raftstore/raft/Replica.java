@@ -3,6 +3,7 @@ package io.quorate.raftstore.raft;
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.raft.progress.Progress;
 import io.quorate.raftstore.raft.progress.ProgressTracker;
+import io.quorate.raftstore.raft.quorum.Tally;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -57,6 +58,9 @@ final class Replica {
 
     /// The reads that a leader is confirming.
     ReadRounds rounds = new ReadRounds();
+
+    /// The votes of the current campaign.
+    Tally tally = new Tally();
 
     final Leases leases;
 
@@ -128,7 +132,7 @@ final class Replica {
             // An heir that asked in vain asks again as rarely as the others.
             randomizeElectionTicks();
         }
-        tracker.resetVotes();
+        tally = new Tally();
         leader = Raft.NONE;
         role = RaftRole.PRE_CANDIDATE;
     }
@@ -148,8 +152,8 @@ final class Replica {
         role = RaftRole.LEADER;
         leases.lead();
         Progress own = Check.present(tracker.of(id), "a leader is a member");
-        own.becomeReplicate();
-        own.setActive(true);
+        own.acknowledged(log.lastIndex(), log.firstIndex());
+        own.markActive();
         // There may be an unapplied membership change anywhere in the log that was taken over.
         // Waiting for all of it costs little and needs no search.
         pendingConfIndex = log.lastIndex();
@@ -249,6 +253,7 @@ final class Replica {
         transferee = Raft.NONE;
         pendingConfIndex = 0;
         uncommittedBytes = 0;
+        tally = new Tally();
         rounds = new ReadRounds();
         leases.reset();
         tracker.restart(id, log.lastIndex());

@@ -2,9 +2,10 @@ package io.quorate.raftstore.raft;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.progress.Allowance;
 import io.quorate.raftstore.raft.progress.Progress;
-import io.quorate.raftstore.raft.progress.ProgressState;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The leader's side of the log: taking entries, sending them, counting acknowledgements.
@@ -50,101 +51,45 @@ final class Replication {
     }
 
     void broadcastAppend() {
-        for (long peer : replica.tracker.progress().keySet()) {
-            if (peer != replica.id) {
-                sendAppend(peer, true);
-            }
-        }
+        forEachFollower(this::send);
     }
 
     /// Says that it leads to those who do not count on it by a promise, and asks for their promises.
     void heartbeat() {
-        replica.tracker
-                .progress()
-                .forEach((peer, progress) -> {
-                    if (peer != replica.id && !replica.leases.isSettled(peer, progress)) {
-                        sendHeartbeat(peer, progress);
-                        Message.LeaseRequest request = replica.leases.requestTo(peer, progress);
-                        if (request != null) {
-                            replica.outbox.send(request);
-                        }
-                    }
-                });
+        forEachFollower((peer, progress) -> {
+            if (!replica.leases.isSettled(peer, progress)) {
+                sendHeartbeat(peer, progress);
+                Message.LeaseRequest request = replica.leases.requestTo(peer, progress);
+                if (request != null) {
+                    replica.outbox.send(request);
+                }
+            }
+        });
     }
 
     /// Tells those what is committed who did not hear of it with an append.
     void tellCommits() {
-        replica.tracker
-                .progress()
-                .forEach((peer, progress) -> {
-                    if (peer != replica.id && progress.canBumpCommit(replica.log.commit())) {
-                        sendAppend(peer, true);
-                    }
-                });
+        forEachFollower(this::announceCommit);
     }
 
     /// Says that it leads to everybody: who answers confirms a round of reads.
     void broadcastHeartbeat() {
-        replica.tracker
-                .progress()
-                .forEach((peer, progress) -> {
-                    if (peer != replica.id) {
-                        sendHeartbeat(peer, progress);
-                    }
-                });
+        forEachFollower(this::sendHeartbeat);
     }
 
-    /// Sends the next append, or a snapshot where the log no longer reaches back, unless the member
-    /// has to answer first.
-    ///
-    /// @param evenIfEmpty whether to send one without entries, to probe or to tell the commit index
-    /// @return whether anything was sent
-    boolean sendAppend(long peer, boolean evenIfEmpty) {
-        Progress progress = Check.present(replica.tracker.of(peer), "appends go to members");
-        if (progress.isPaused()) {
-            return false;
+    /// The new quorum may already hold more of the log, and new members need theirs.
+    void membersChanged() {
+        if (!replica.tracker.isVoter(replica.transferee)) {
+            replica.transferee = Raft.NONE;
         }
-        RaftLog log = replica.log;
-        long previous = progress.next() - 1;
-        if (!log.knowsTerm(previous)) {
-            return sendSnapshot(peer, progress);
-        }
-        List<Entry> entries = List.of();
-        if (progress.mayCarryEntries()) {
-            if (progress.next() < log.firstIndex()) {
-                return sendSnapshot(peer, progress);
-            }
-            entries = log.entriesFrom(progress.next(), replica.config.maxAppendBytes());
-        }
-        if (entries.isEmpty() && !evenIfEmpty) {
-            return false;
-        }
-        replica.outbox.send(
-                new Message.Append(
-                        replica.id,
-                        peer,
-                        replica.term(),
-                        log.term(previous),
-                        previous,
-                        entries,
-                        log.commit()));
-        progress.sentEntries(entries.size(), EntryRun.payloadBytes(entries));
-        progress.sentCommit(log.commit());
-        return true;
-    }
-
-    /// Sends to a new member without waiting for a heartbeat; nothing if it is up to date.
-    void sendAllTo(long peer) {
-        while (sendAppend(peer, false)) {
-            // Each append makes progress or pauses.
-        }
+        forEachFollower(maybeCommit() ? this::send : this::sendBacklog);
     }
 
     /// Commits what a quorum of the active configuration holds, if it is of the own term: an older
     /// entry on a quorum may still be overwritten (Raft paper, figure 8).
     ///
     /// @return whether the commit index moved
-    boolean maybeCommit() {
+    private boolean maybeCommit() {
         long index = replica.tracker.committedIndex();
         if (index <= replica.log.commit() || !replica.log.matches(index, replica.term())) {
             return false;
@@ -160,40 +105,24 @@ final class Replication {
     }
 
     void receiveReply(Message.AppendReply reply, Progress progress) {
-        progress.setActive(true);
-        if (reply.rejected()) {
-            rejected(reply, progress);
-        } else {
-            accepted(reply, progress);
+        progress.markActive();
+        if (!reply.rejected()) {
+            checkOwnAcknowledgement(reply);
+            if (progress.acknowledged(reply.index(), replica.log.firstIndex())) {
+                commitAcknowledged();
+                resume(reply.from(), progress);
+            }
+        } else if (progress.rejected(reply.index(), agreementBound(reply))) {
+            send(reply.from(), progress);
         }
     }
 
     void receiveHeartbeatReply(Message.HeartbeatReply reply, Progress progress) {
-        progress.setActive(true);
-        progress.unpause();
-        // Also where too much is in flight, but then without entries: if everything in flight was
-        // lost, the answer to this one tells.
-        if (progress.match() < replica.log.lastIndex() || progress.state() == ProgressState.PROBE) {
-            sendAppend(reply.from(), true);
+        progress.markActive();
+        progress.heartbeatAnswered();
+        if (!progress.isCaughtUp(replica.log.lastIndex())) {
+            send(reply.from(), progress);
         }
-    }
-
-    void unreachable(Progress progress) {
-        if (progress.state() == ProgressState.REPLICATE) {
-            progress.becomeProbe();
-        }
-    }
-
-    void snapshotReported(Progress progress, boolean arrived) {
-        if (progress.state() != ProgressState.SNAPSHOT) {
-            return;
-        }
-        if (!arrived) {
-            progress.forgetSnapshot();
-        }
-        progress.becomeProbe();
-        // If it arrived, its acknowledgement is next; if not, a heartbeat's answer tries again.
-        progress.pause();
     }
 
     /// Begins to hand over to `transferee`, who campaigns once it has the whole log.
@@ -213,66 +142,40 @@ final class Replication {
         if (progress.match() == replica.log.lastIndex()) {
             sendTimeoutNow(transferee);
         } else {
-            sendAppend(transferee, true);
+            send(transferee, progress);
         }
     }
 
-    private void accepted(Message.AppendReply reply, Progress progress) {
-        checkOwnAcknowledgement(reply);
-        boolean news = progress.maybeUpdate(reply.index());
-        boolean found =
-                progress.match() == reply.index() && progress.state() == ProgressState.PROBE;
-        if (!news && !found) {
+    /// The commit of a membership change is always announced at once: it may remove this leader.
+    private void commitAcknowledged() {
+        boolean changePending = replica.log.commit() < replica.pendingConfIndex;
+        if (maybeCommit()
+                && (replica.config.announceCommits()
+                        || (changePending && replica.pendingConfIndex <= replica.log.commit()))) {
+            broadcastAppend();
+        }
+    }
+
+    /// Sends a follower what had to wait for its acknowledgement.
+    private void resume(long peer, Progress progress) {
+        if (peer == replica.id) {
             return;
         }
-        switch (progress.state()) {
-            case PROBE -> progress.becomeReplicate();
-            case SNAPSHOT -> {
-                // By whatever snapshot it got there: from here on the log can serve it.
-                if (progress.match() + 1 >= replica.log.firstIndex()) {
-                    progress.becomeReplicate();
-                }
-            }
-            case REPLICATE -> progress.freeInflights(reply.index());
+        if (replica.config.announceCommits()) {
+            announceCommit(peer, progress);
         }
-        boolean other = reply.from() != replica.id;
-        long commitBefore = replica.log.commit();
-        boolean committed = maybeCommit();
-        // This replica may have committed its own removal, and not be there any more when
-        // somebody asks.
-        boolean membersChange =
-                committed
-                        && commitBefore < replica.pendingConfIndex
-                        && replica.pendingConfIndex <= replica.log.commit();
-        if (replica.config.announceCommits() || membersChange) {
-            if (committed) {
-                broadcastAppend();
-            } else if (other && progress.canBumpCommit(replica.log.commit())) {
-                sendAppend(reply.from(), true);
-            }
-        }
-        if (other) {
-            sendAllTo(reply.from());
-            if (reply.from() == replica.transferee && progress.match() == replica.log.lastIndex()) {
-                sendTimeoutNow(reply.from());
-            }
+        sendBacklog(peer, progress);
+        if (peer == replica.transferee && progress.match() == replica.log.lastIndex()) {
+            sendTimeoutNow(peer);
         }
     }
 
-    /// The follower's log ends before, or contradicts, what preceded the append. Its hint names the
-    /// last place where the two logs may agree by its own terms; whole terms of ours that lie above
-    /// the hinted term cannot agree either, and are skipped at once.
-    private void rejected(Message.AppendReply reply, Progress progress) {
-        long agreed = reply.rejectHint();
-        if (reply.logTerm() > 0) {
-            agreed = replica.log.lastIndexNotAfterTerm(reply.rejectHint(), reply.logTerm());
-        }
-        if (progress.maybeDecrease(reply.index(), agreed)) {
-            if (progress.state() == ProgressState.REPLICATE) {
-                progress.becomeProbe();
-            }
-            sendAppend(reply.from(), true);
-        }
+    /// The last index at which the logs can agree. Up to its hint the follower has no term above the one it reports,
+    /// which rules out the leader's entries of later terms.
+    private long agreementBound(Message.AppendReply rejection) {
+        return rejection.logTerm() == 0
+                ? rejection.rejectHint()
+                : replica.log.lastIndexNotAfterTerm(rejection.rejectHint(), rejection.logTerm());
     }
 
     private void checkOwnAcknowledgement(Message.AppendReply reply) {
@@ -287,19 +190,78 @@ final class Replication {
                 "nothing is acknowledged that was not handed out for writing");
     }
 
-    private boolean sendSnapshot(long peer, Progress progress) {
-        if (!progress.isActive()) {
-            return false;
+    private void forEachFollower(BiConsumer<Long, Progress> action) {
+        replica.tracker
+                .progress()
+                .forEach((peer, progress) -> {
+                    if (peer != replica.id) {
+                        action.accept(peer, progress);
+                    }
+                });
+    }
+
+    private void announceCommit(long peer, Progress progress) {
+        if (progress.lacksCommit(replica.log.commit())) {
+            send(peer, progress);
         }
-        @Nullable Snapshot snapshot = replica.log.snapshotToSend();
-        if (snapshot == null) {
-            return false;
+    }
+
+    /// Sends until the follower has been sent the whole log, or flow control stops it.
+    private void sendBacklog(long peer, Progress progress) {
+        if (needsSnapshot(progress)) {
+            send(peer, progress);
+            return;
         }
-        Check.that(snapshot.index() > 0, "a snapshot covers something");
-        progress.becomeSnapshot(snapshot.index());
+        while (progress.allowance() == Allowance.ENTRIES
+                && progress.next() <= replica.log.lastIndex()) {
+            send(peer, progress);
+        }
+    }
+
+    /// Sends one message with as much as flow control allows. An append without entries still tests where the logs
+    /// agree, and carries the commit index.
+    private void send(long peer, Progress progress) {
+        Allowance allowance = progress.allowance();
+        if (needsSnapshot(progress) && allowance != Allowance.NOTHING) {
+            offerSnapshot(peer, progress);
+        } else if (allowance == Allowance.ENTRIES) {
+            sendAppend(
+                    peer,
+                    progress,
+                    replica.log.entriesFrom(progress.next(), replica.config.maxAppendBytes()));
+        } else if (allowance == Allowance.EMPTY_APPEND) {
+            sendAppend(peer, progress, List.of());
+        }
+    }
+
+    private boolean needsSnapshot(Progress progress) {
+        return progress.next() < replica.log.firstIndex();
+    }
+
+    private void sendAppend(long peer, Progress progress, List<Entry> entries) {
+        RaftLog log = replica.log;
+        long previous = progress.next() - 1;
+        progress.appendSent(entries.size(), EntryRun.payloadBytes(entries), log.commit());
         replica.outbox.send(
-                new Message.InstallSnapshot(replica.id, peer, replica.term(), snapshot));
-        return true;
+                new Message.Append(
+                        replica.id,
+                        peer,
+                        replica.term(),
+                        log.term(previous),
+                        previous,
+                        entries,
+                        log.commit()));
+    }
+
+    /// Snapshots are costly, so the storage is not asked for one on behalf of a silent follower.
+    private void offerSnapshot(long peer, Progress progress) {
+        @Nullable Snapshot snapshot = progress.isActive() ? replica.log.snapshotToSend() : null;
+        if (snapshot != null) {
+            Check.that(snapshot.index() > 0, "a snapshot covers something");
+            progress.snapshotSent(snapshot.index());
+            replica.outbox.send(
+                    new Message.InstallSnapshot(replica.id, peer, replica.term(), snapshot));
+        }
     }
 
     void sendHeartbeat(long peer, Progress progress) {
@@ -308,7 +270,7 @@ final class Replication {
         replica.outbox.send(
                 new Message.Heartbeat(
                         replica.id, peer, replica.term(), commit, replica.rounds.current()));
-        progress.sentCommit(commit);
+        progress.heartbeatSent(commit);
     }
 
     private void sendTimeoutNow(long peer) {

@@ -31,103 +31,53 @@ final class Steps {
 
     void step(Message message) {
         Check.that(message.to() == replica.id, "a message reached %s", replica.id);
-        if (message instanceof Message.VoteRequest request) {
-            replica.leases.heardCandidate(request.from(), request.term());
-        }
-        if (message instanceof Message.VoteRequest request
-                && !request.transfer()
-                && replica.leases.forbidVoteFor(request.from())) {
-            replica.leases.remind();
+        if (message instanceof Message.VoteRequest request && !admitCandidate(request)) {
             return;
         }
-        if (catchUpWithTerm(message)) {
+        if (carriesSendersTerm(message) && message.term() > replica.term()) {
+            replica.becomeFollower(message.term(), Raft.NONE);
+        }
+        // Requests that are forwarded for clients have no term.
+        boolean stale = message.term() != 0 && message.term() < replica.term();
+        if (stale) {
+            answerStale(message);
+        } else {
             dispatch(message);
         }
     }
 
-    /// Compares the terms. A later one ends whatever this replica was doing; an earlier one makes
-    /// the message void.
-    ///
-    /// @return whether the message is to be looked at
-    private boolean catchUpWithTerm(Message message) {
-        if (message.term() == 0 || message.term() == replica.term()) {
+    /// Shields a working leader from campaigns that it did not ask for (thesis, 4.2.3).
+    private boolean admitCandidate(Message.VoteRequest request) {
+        replica.leases.heardCandidate(request.from(), request.term());
+        if (request.transfer()) {
             return true;
         }
-        if (message.term() < replica.term()) {
-            answerStale(message);
+        if (replica.leases.forbidVoteFor(request.from())) {
+            replica.leases.remind();
             return false;
         }
-        return switch (message) {
-            case Message.VoteRequest request -> {
-                if (!request.transfer() && election.leaderHoldsLease()) {
-                    yield false;
-                }
-                if (!request.preVote()) {
-                    replica.becomeFollower(request.term(), Raft.NONE);
-                }
-                yield true;
-            }
-            case Message.VoteReply reply -> {
-                // A granted pre-vote carries the term that the campaign would have.
-                if (!reply.preVote() || reply.rejected()) {
-                    replica.becomeFollower(reply.term(), Raft.NONE);
-                }
-                yield true;
-            }
-            case Message.Append _,
-                    Message.Heartbeat _,
-                    Message.LeaseRequest _,
-                    Message.InstallSnapshot _ -> {
-                replica.becomeFollower(message.term(), message.from());
-                yield true;
-            }
-            case Message.AppendReply _,
-                    Message.HeartbeatReply _,
-                    Message.LeaseReply _,
-                    Message.LeaseHeld _,
-                    Message.LeaseReleased _,
-                    Message.TimeoutNow _,
-                    Message.TransferLeader _,
-                    Message.Propose _,
-                    Message.ReadIndex _,
-                    Message.ReadIndexReply _ -> {
-                replica.becomeFollower(message.term(), Raft.NONE);
-                yield true;
-            }
-        };
+        return request.term() <= replica.term() || !election.leaderHoldsLease();
     }
 
-    /// A sender in an earlier term. Mostly it will learn of the later one by itself; but where
-    /// campaigns do not raise terms at random, a replica that got ahead of its leader must say so,
-    /// or neither would ever listen to the other.
+    /// A pre-vote and its grant name a term that has not begun (thesis, 9.6).
+    private static boolean carriesSendersTerm(Message message) {
+        if (message instanceof Message.VoteRequest request) {
+            return !request.preVote();
+        }
+        return !(message instanceof Message.VoteReply reply
+                && reply.preVote()
+                && !reply.rejected());
+    }
+
+    /// Tells a sender of the current term where no campaign would: with pre-votes or quorum checks, a replica that is
+    /// ahead of its leader cannot depose it, and would be left out for good.
     private void answerStale(Message message) {
-        boolean termsAreCareful = replica.config.checkQuorum() || replica.config.preVote();
-        switch (message) {
-            case Message.Append _, Message.Heartbeat _ -> {
-                if (termsAreCareful) {
-                    replica.outbox.send(
-                            new Message.AppendReply(
-                                    replica.id, message.from(), replica.term(), 0, false, 0, 0));
-                }
-            }
-            case Message.VoteRequest request -> {
-                if (request.preVote()) {
-                    election.refuseStalePreVote(request);
-                }
-            }
-            case Message.AppendReply _,
-                    Message.VoteReply _,
-                    Message.HeartbeatReply _,
-                    Message.LeaseRequest _,
-                    Message.LeaseReply _,
-                    Message.LeaseHeld _,
-                    Message.LeaseReleased _,
-                    Message.InstallSnapshot _,
-                    Message.TimeoutNow _,
-                    Message.TransferLeader _,
-                    Message.Propose _,
-                    Message.ReadIndex _,
-                    Message.ReadIndexReply _ -> {}
+        boolean fromLeader =
+                message instanceof Message.Append || message instanceof Message.Heartbeat;
+        if (message instanceof Message.VoteRequest request && request.preVote()) {
+            election.receiveRequest(request);
+        } else if (fromLeader && (replica.config.checkQuorum() || replica.config.preVote())) {
+            following.accept(message.from(), 0);
         }
     }
 
@@ -156,7 +106,7 @@ final class Steps {
                     ifLeading(
                             reply.from(),
                             progress -> {
-                                progress.setActive(true);
+                                progress.markActive();
                                 replica.leases.receive(reply);
                             });
             case Message.LeaseHeld held -> {

@@ -25,7 +25,7 @@
 /// The algorithm is that of Ongaro's thesis (Consensus: Bridging Theory and Practice, 2014) with
 /// the refinements the field has settled on: pre-vote and check-quorum (9.6), leader transfer
 /// (3.10), joint consensus with learners (4.2, 4.3), ReadIndex (6.4), and hints that let a leader
-/// skip whole terms of a diverged log.
+/// skip whole terms of a diverged log. The design follows that of etcd-io/raft; see NOTICE.
 @NullMarked
 package io.quorate.raftstore.raft;
 

@@ -9,7 +9,6 @@ import io.quorate.raftstore.raft.ConfChange.ChangeKind;
 import io.quorate.raftstore.raft.ConfChange.Transition;
 import io.quorate.raftstore.raft.progress.Members;
 import io.quorate.raftstore.raft.quorum.Majority;
-import io.quorate.raftstore.raft.quorum.VoteResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -46,7 +45,7 @@ class ConfChangeTest {
     void majoritiesBeforeAndAfterAChangeOverlap() {
         SplittableRandom random = new SplittableRandom(2);
         for (int round = 0; round < 300; round++) {
-            Members before = ConfChanger.restore(ConfState.ofVoters(List.of(1L, 2L, 3L)));
+            Members before = ConfState.ofVoters(List.of(1L, 2L, 3L)).toMembers();
             for (int step = 0; step < 6; step++) {
                 Members after = next(before, random);
                 assertOverlap(before, after);
@@ -59,7 +58,7 @@ class ConfChangeTest {
     void persistedMembershipComesBack() {
         ConfState state =
                 new ConfState(List.of(1L, 2L), List.of(1L, 3L), List.of(4L), List.of(3L), true);
-        assertThat(ConfChanger.describe(ConfChanger.restore(state))).isEqualTo(state);
+        assertThat(ConfState.of(state.toMembers())).isEqualTo(state);
     }
 
     private static Members next(Members before, SplittableRandom random) {
@@ -67,12 +66,11 @@ class ConfChangeTest {
                 before.quorum().isJoint()
                         ? ConfChange.LEAVE_JOINT
                         : randomChange(random, ByteSlice.EMPTY);
-        try {
-            return ConfChanger.change(before, change).members();
-        } catch (IllegalArgumentException unfit) {
-            assertThat(before.quorum().isJoint()).as("leaving is always possible").isFalse();
-            return before;
+        if (Reconfiguration.plan(before, change) instanceof Reconfiguration.Accepted accepted) {
+            return accepted.members();
         }
+        assertThat(before.quorum().isJoint()).as("leaving is always possible").isFalse();
+        return before;
     }
 
     private static void assertOverlap(Members before, Members after) {
@@ -88,7 +86,7 @@ class ConfChangeTest {
     }
 
     private static boolean wins(Members members, int set) {
-        return members.quorum().voteResult(voter -> (set >> voter & 1) == 1) == VoteResult.WON;
+        return members.quorum().isMetBy(voter -> (set >> voter & 1) == 1);
     }
 
     private static ConfChange randomChange(SplittableRandom random, ByteSlice context) {

@@ -43,7 +43,7 @@ public final class MutantRun implements Runnable {
             Path file = ScenarioTest.SCENARIOS.resolve(name + ".txt");
             String text = Files.readString(file);
             Script script = new Script(text);
-            assertThat(script.rewrite(script.run(ScenarioRunner.commandsFor(file))))
+            assertThat(script.rewrite(script.run(ScenarioRunner.commandsFor(script))))
                     .as(name)
                     .isEqualTo(text);
         } catch (IOException unreadable) {

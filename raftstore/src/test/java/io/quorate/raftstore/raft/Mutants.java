@@ -22,15 +22,15 @@ final class Mutants {
                             "Raft paper, 5.2",
                             "search birth",
                             "Election.java",
-                            "(replica.vote() == Raft.NONE && replica.leader() == Raft.NONE)",
-                            "replica.leader() == Raft.NONE"),
+                            "replica.vote() == candidate",
+                            "replica.vote() == candidate || replica.leader() == Raft.NONE"),
                     new Mutant(
                             "a vote that was only seen counts as granted",
                             "openraft PR 1220, databend PR 16175",
                             "test RaftTest seenVoteIsNotAGrantedVote",
                             "Election.java",
-                            "recordVote(reply.from(), !reply.rejected())",
-                            "recordVote(reply.from(), true)"),
+                            "record(reply.from(), !reply.rejected())",
+                            "record(reply.from(), true)"),
                     new Mutant(
                             "the vote is not written with its term",
                             "hashicorp/raft 661",
@@ -63,10 +63,8 @@ final class Mutants {
                             "thesis, 3.6.1",
                             "search figure8",
                             "Election.java",
-                            """
-                            if (free && replica.log.isUpToDate(request.logTerm(), request.index())) {\
-                            """,
-                            "if (free) {"),
+                            "replica.log.isUpToDate(request.logTerm(), request.index())",
+                            "true"),
                     new Mutant(
                             "the longer log wins, whatever its terms",
                             "Raft paper, figure 8",
@@ -79,14 +77,8 @@ final class Mutants {
                             "thesis, 9.6",
                             "scenario prevote_raises_no_term",
                             "Steps.java",
-                            """
-                            if (!request.preVote()) {
-                                                replica.become\
-                            """,
-                            """
-                            if (request.term() > 0) {
-                                                replica.become\
-                            """),
+                            "return !request.preVote();",
+                            "return true;"),
                     new Mutant(
                             "late pre-votes count in the election",
                             "thesis, 9.6",
@@ -148,11 +140,8 @@ final class Mutants {
                             "thesis, 10.2.1",
                             "test RaftTest leaderCountsItselfOnlyOnceDurable",
                             "Replication.java",
-                            "        // The own acknowledgement counts",
-                            """
-                                    Check.present(replica.tracker.of(replica.id), "own").maybeUpdate(last);
-                                    // The own acknowledgement counts\
-                            """),
+                            "// The own acknowledgement counts",
+                            "replica.tracker.of(replica.id).acknowledged(last, 1); //"),
                     new Mutant(
                             "old entries are committed by counting",
                             "Raft paper, figure 8",
@@ -210,14 +199,8 @@ final class Mutants {
                             "thesis, 3.3",
                             "search figure8",
                             "Steps.java",
-                            """
-                                        answerStale(message);
-                                        return false;\
-                            """,
-                            """
-                                        answerStale(message);
-                                        return true;\
-                            """),
+                            "answerStale(message);",
+                            "answerStale(message); dispatch(message);"),
                     new Mutant(
                             "a durable mark counts whoever led then (ABA)",
                             "cockroach 124440",
@@ -237,26 +220,22 @@ final class Mutants {
                             "thesis, 10.2.1",
                             "test RaftTest committedEntriesWaitForTheOwnDiskUnlessToldOtherwise",
                             "RaftLog.java",
-                            """
-                            return applyBeforeDurable ? commit : Math.min(commit, unstable.offset() - 1);\
-                            """,
-                            "return commit;"),
+                            "Math.min(commit, tail.first() - 1)",
+                            "commit"),
                     new Mutant(
                             "half of an even group is a majority",
                             "",
                             "scenario quorum/majority_commits",
                             "quorum/Majority.java",
-                            "indexes[indexes.length - (indexes.length / 2 + 1)]",
-                            """
-                            indexes[indexes.length - (indexes.length + 1) / 2]\
-                            """),
+                            "2 * count > size()",
+                            "2 * count >= size()"),
                     new Mutant(
                             "a snapshot takes back what is committed",
                             "",
                             "soup 5",
                             "Following.java",
-                            "snapshot.index() <= log.commit() || ",
-                            ""),
+                            "snapshot.index() <= log.commit()",
+                            "false"),
                     new Mutant(
                             "a snapshot does not bring its membership",
                             "",
@@ -270,9 +249,9 @@ final class Mutants {
                             "appends overtake the in-flight limit",
                             "",
                             "scenario inflight_limit",
-                            "progress/Progress.java",
-                            "paused = inflights.isFull();",
-                            "paused = false;"),
+                            "progress/Flow.java",
+                            "size() < appendsMax",
+                            "size() <= appendsMax"),
                     new Mutant(
                             "commit counts the incoming half only",
                             "thesis, 4.3",
@@ -287,17 +266,15 @@ final class Mutants {
                             "thesis, 4.3",
                             "search joined",
                             "quorum/JointQuorum.java",
-                            "        VoteResult second = outgoing.voteResult(ballots);",
-                            "        VoteResult second = first;"),
+                            " && outgoing.isMetBy(agrees)",
+                            ""),
                     new Mutant(
                             "the joint configuration has no outgoing half",
                             "camunda 60086",
                             "search change",
-                            "ConfChanger.java",
-                            """
-                                    changer.outgoing.addAll(changer.incoming);
-                            """,
-                            ""),
+                            "Reconfiguration.java",
+                            "new Members(roles, formerVoters,",
+                            "new Members(roles, Majority.EMPTY,"),
                     new Mutant(
                             "a recovered joint configuration is left before it commits",
                             "camunda 60086",
@@ -310,8 +287,8 @@ final class Mutants {
                             "etcd 7280",
                             "test RaftTest secondMembershipChangeWaitsForTheFirst",
                             "Membership.java",
-                            "if (replica.pendingConfIndex > replica.log.applied()) {",
-                            "if (replica.pendingConfIndex > replica.log.lastIndex()) {"),
+                            "pendingConfIndex <= replica.log.applied()",
+                            "pendingConfIndex <= replica.log.lastIndex()"),
                     new Mutant(
                             "a new leader forgets that a change may be under way",
                             "etcd-io/raft 456",
@@ -335,9 +312,9 @@ final class Mutants {
                             "two voters are swapped in one step",
                             "thesis, 4.1",
                             "scenario confchange/simple",
-                            "ConfChanger.java",
-                            "changer.incoming) > 1,",
-                            "changer.incoming) > 2,"),
+                            "quorum/Majority.java",
+                            "count(other::contains) <= 1",
+                            "count(other::contains) <= 2"),
                     new Mutant(
                             "acknowledgements of learners count",
                             "thesis, 4.2.1",

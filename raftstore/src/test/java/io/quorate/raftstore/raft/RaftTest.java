@@ -323,6 +323,20 @@ class RaftTest {
     }
 
     @Test
+    void changeThatNoReplicaCouldApplyIsRefused() {
+        Raft raft = elected(config(), 0, 0);
+        List<ConfChange.Change> removeAll =
+                THREE.voters().stream()
+                        .map(peer -> new ConfChange.Change(ConfChange.ChangeKind.REMOVE, peer))
+                        .toList();
+        assertThat(
+                        raft.proposeConfChange(
+                                new ConfChange(
+                                        ConfChange.Transition.AUTO, removeAll, ByteSlice.EMPTY)))
+                .isEqualTo(new Refused(Reason.CONF_CHANGE_REFUSED));
+    }
+
+    @Test
     void secondMembershipChangeWaitsForTheFirst() {
         Raft raft = elected(config(), 0, 0);
         ConfChange change = ConfChange.of(ConfChange.ChangeKind.ADD_LEARNER, 4);

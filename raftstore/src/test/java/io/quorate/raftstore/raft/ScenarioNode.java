@@ -5,289 +5,169 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One replica of a scenario with its storage, its state machine (which remembers everything, so
-/// that any applied index has a snapshot) and, in the asynchronous mode, the work of its two
-/// threads.
+/// The driver of one replica in a scenario. Each operation does one piece of work, reports it as events, and returns
+/// whether there was any. The state machine concatenates payloads, so every applied index has a snapshot.
 ///
-/// In the synchronous mode a Ready is written, applied and acknowledged while it is handled, and
-/// gated messages leave with the others.
+/// A synchronous node writes and applies a Ready as it takes it. An asynchronous one queues both, and their completions
+/// come back through its inbox.
 final class ScenarioNode {
-    /// Something on its way to a node: a message, or an acknowledgement from one of its threads.
-    ///
-    /// @param local whether it never leaves the node and so is never lost
-    record Mail(long to, String kind, String text, boolean local, Delivery delivery) {}
-
-    /// Hands mail to the node it is for. Returns what goes wrong, if anything.
-    interface Delivery {
-        String to(ScenarioNode node);
-    }
-
-    /// Work for a thread: what it is, how it is done, and what is to be delivered afterwards.
-    private record Work(String text, Runnable action, List<Mail> responses) {}
-
-    private static final long INDEX_TERM = 1;
+    /// A message, or the completion of the node's own work, which cannot be lost.
+    private record Input(@Nullable Message message, String text, Runnable action) {}
 
     final long id;
-    Raft raft;
     final MemoryStorage storage;
-    final boolean holdsLeases;
-    private final boolean asynchronous;
-    private final Consumer<Mail> post;
-    private final ArrayDeque<Work> appendWork = new ArrayDeque<>();
-    private final ArrayDeque<Work> applyWork = new ArrayDeque<>();
-    private final RaftConfig.Builder config;
-    private Snapshot latest;
-    private HardState written;
-    private HardState lastHardState;
+    Raft raft;
 
-    /// @param config what the scenario asked for, without the applied index
-    /// @param start what the group starts from; an empty one for a replica that knows nothing
-    /// @param post takes what this node sends
+    private final RaftConfig.Builder config;
+    private final boolean asynchronous;
+    private final Consumer<Message> network;
+    private final Consumer<String> events;
+    private final List<Input> inbox = new ArrayList<>();
+    private final ArrayDeque<Ready> toWrite = new ArrayDeque<>();
+    private final ArrayDeque<List<Entry>> toApply = new ArrayDeque<>();
+    private Snapshot state;
+    private HardState written;
+
     ScenarioNode(
             RaftConfig.Builder config,
             Snapshot start,
             boolean asynchronous,
-            boolean holdsLeases,
-            Consumer<Mail> post) {
-        this.config = config;
+            Consumer<Message> network,
+            Consumer<String> events) {
+        this.config = config.applyBeforeDurable(!asynchronous);
         this.asynchronous = asynchronous;
-        this.holdsLeases = holdsLeases;
-        this.post = post;
-        this.latest = start;
-        this.storage = new MemoryStorage(() -> latest);
+        this.network = network;
+        this.events = events;
+        state = start;
+        storage = new MemoryStorage(() -> state);
         if (start.index() > 0) {
-            storage.restartAt(start.index(), INDEX_TERM);
+            storage.restartAt(start.index(), start.term());
         }
-        this.written = new HardState(0, 0, start.index(), 0);
-        this.raft = start();
-        this.id = raft.id();
-        this.lastHardState = raft.hardState();
+        written = new HardState(0, 0, start.index(), 0);
+        restart();
+        id = raft.id();
     }
 
-    /// Stops at once and starts again from what was written.
+    /// Crashes, and recovers from what was written.
     void restart() {
-        appendWork.clear();
-        applyWork.clear();
-        raft = start();
-        lastHardState = raft.hardState();
+        toWrite.clear();
+        toApply.clear();
+        inbox.removeIf(input -> input.message() == null);
+        raft = new Raft(config.applied(state.index()).build(), storage, written, state.confState());
     }
 
-    Snapshot latestSnapshot() {
-        return latest;
-    }
-
-    boolean hasAppendWork() {
-        return !appendWork.isEmpty();
-    }
-
-    boolean hasApplyWork() {
-        return !applyWork.isEmpty();
-    }
-
-    /// Handles a Ready; returns it in writing.
-    String processReady() {
+    boolean takeReady() {
         if (!raft.hasReady()) {
-            return "<empty Ready>";
+            return false;
         }
         Ready ready = raft.ready();
-        boolean mustSync =
-                !ready.entries().isEmpty()
-                        || (ready.hardState() != null && isNewPromise(ready.hardState()));
-        HardState hardState = changedHardState(ready);
-        List<String> messages = new ArrayList<>();
-        for (Message message : ready.messages()) {
-            messages.add(Transcript.message(message));
-            post.accept(mail(message));
+        if (ready.softState() != null) {
+            report("is " + ready.softState().role() + " leader=" + ready.softState().leader());
         }
+        ready.readStates().forEach(read -> report("confirms " + Transcript.of(read)));
+        ready.messages().forEach(this::send);
         if (asynchronous) {
-            messages.addAll(queueWork(ready, hardState));
+            queue(ready);
         } else {
-            for (Message message : ready.gated()) {
-                if (message.to() != id) {
-                    messages.add(Transcript.message(message));
-                    post.accept(mail(message));
-                }
-            }
+            write(ready);
+            apply(ready.committed());
+            finishWrite(ready);
+            finishApply(ready.committed());
         }
-        String text = describe(ready, mustSync, hardState, messages);
-        if (!asynchronous) {
-            finishNow(ready);
+        return true;
+    }
+
+    boolean writeNext() {
+        Ready ready = toWrite.poll();
+        if (ready != null) {
+            write(ready);
+            finishWrite(ready);
         }
-        return text;
+        return ready != null;
     }
 
-    /// Does the oldest work of the append thread; returns it in writing.
-    String processAppend() {
-        return process(appendWork, "no append work to perform");
-    }
-
-    /// Does the oldest work of the apply thread; returns it in writing.
-    String processApply() {
-        return process(applyWork, "no apply work to perform");
-    }
-
-    /// Takes a message from the network. Returns what goes wrong with it, if anything.
-    String receive(Message message) {
-        boolean answer =
-                message instanceof Message.AppendReply
-                        || message instanceof Message.VoteReply
-                        || message instanceof Message.HeartbeatReply
-                        || message instanceof Message.ReadIndexReply;
-        if (answer && raft.replica().tracker.of(message.from()) == null) {
-            return "raft: cannot step as peer not found\n";
+    boolean applyNext() {
+        List<Entry> entries = toApply.poll();
+        if (entries != null) {
+            apply(entries);
+            finishApply(entries);
         }
-        boolean takesProposals =
-                raft.role() == RaftRole.LEADER
-                        || (raft.role() == RaftRole.FOLLOWER && raft.leader() != Raft.NONE);
-        raft.step(message);
-        return message instanceof Message.Propose && !takesProposals
-                ? "raft proposal dropped\n"
-                : "";
+        return entries != null;
     }
 
-    private Raft start() {
-        RaftConfig now = config.applied(latest.index()).build();
-        return new Raft(now, storage, written, latest.confState());
+    void enqueue(Message message) {
+        inbox.add(
+                new Input(
+                        message,
+                        "<- n" + message.from() + " " + Transcript.of(message),
+                        () -> raft.step(message)));
     }
 
-    private void finishNow(Ready ready) {
-        persist(ready);
-        apply(ready.committed());
-        acknowledgeOwn(ready);
-        if (!ready.committed().isEmpty()) {
-            raft.applied(ready.committed().getLast().index());
+    /// Delivers the inputs that `selected` accepts; it is given null for a completion.
+    boolean receive(Predicate<Message> selected) {
+        List<Input> inputs = take(selected);
+        for (Input input : inputs) {
+            report(input.text());
+            input.action().run();
         }
+        return !inputs.isEmpty();
     }
 
-    private void acknowledgeOwn(Ready ready) {
-        for (Message message : ready.gated()) {
-            if (message.to() == id) {
-                raft.step(message);
-            }
-        }
-        acknowledgeWrites(ready.logMark(), ready.snapshot());
+    void lose(Predicate<Message> selected) {
+        take(message -> message != null && selected.test(message))
+                .forEach(input -> report("loses " + input.text()));
     }
 
-    private void acknowledgeWrites(@Nullable LogMark mark, @Nullable Snapshot snapshot) {
-        if (snapshot != null) {
-            raft.snapshotDurable(snapshot.index());
-        }
-        if (mark != null) {
-            raft.logDurable(mark.leaderTerm(), mark.index());
-        }
+    void sendSnapshot(long to) {
+        send(new Message.InstallSnapshot(id, to, raft.term(), state));
     }
 
-    /// Queues the work of both threads; returns the messages that tell of it.
-    private List<String> queueWork(Ready ready, @Nullable HardState hardState) {
-        List<String> told = new ArrayList<>();
-        boolean writes =
-                !ready.entries().isEmpty()
-                        || hardState != null
-                        || ready.snapshot() != null
-                        || !ready.gated().isEmpty();
-        if (writes) {
-            List<Mail> responses = new ArrayList<>();
-            ready.gated().forEach(message -> responses.add(mail(message)));
-            if (ready.logMark() != null || ready.snapshot() != null) {
-                responses.add(writesDone(ready));
-            }
-            long term = hardState == null ? 0 : hardState.term();
-            String text =
-                    Transcript.line(
-                                    String.valueOf(id),
-                                    "AppendThread",
-                                    "MsgStorageAppend",
-                                    term,
-                                    0,
-                                    0)
-                            + (hardState == null ? "" : Transcript.commit(hardState.commit()))
-                            + (hardState == null ? "" : Transcript.vote(hardState.vote()))
-                            + Transcript.entries(ready.entries())
-                            + (ready.snapshot() == null
-                                    ? ""
-                                    : Transcript.snapshotLine(ready.snapshot()));
-            told.add(text + Transcript.responses(responses.stream().map(Mail::text).toList()));
-            appendWork.add(new Work(text, () -> persist(ready), responses));
+    List<Entry> storedEntries() {
+        return storage.lastIndex() < storage.firstIndex()
+                ? List.of()
+                : storage.entries(storage.firstIndex(), storage.lastIndex() + 1, Long.MAX_VALUE);
+    }
+
+    void report(String event) {
+        events.accept("n" + id + " " + event);
+    }
+
+    private List<Input> take(Predicate<Message> selected) {
+        List<Input> taken = inbox.stream().filter(input -> selected.test(input.message())).toList();
+        inbox.removeAll(taken);
+        return taken;
+    }
+
+    private void queue(Ready ready) {
+        if (!contents(ready).isEmpty() || !ready.gated().isEmpty()) {
+            report(("queues write " + contents(ready)).strip());
+            toWrite.add(ready);
         }
         if (!ready.committed().isEmpty()) {
-            String entries = Transcript.entries(ready.committed());
-            long last = ready.committed().getLast().index();
-            Mail done =
-                    new Mail(
-                            id,
-                            "MsgStorageApplyResp",
-                            Transcript.line(
-                                            "ApplyThread",
-                                            String.valueOf(id),
-                                            "MsgStorageApplyResp",
-                                            0,
-                                            0,
-                                            0)
-                                    + entries,
-                            true,
-                            node -> {
-                                raft.applied(last);
-                                return "";
-                            });
-            String text =
-                    Transcript.line(String.valueOf(id), "ApplyThread", "MsgStorageApply", 0, 0, 0)
-                            + entries;
-            told.add(text + Transcript.responses(List.of(done.text())));
-            applyWork.add(new Work(text, () -> apply(ready.committed()), List.of(done)));
+            report("queues apply " + Transcript.of(ready.committed()));
+            toApply.add(ready.committed());
         }
-        return told;
     }
 
-    /// The append thread's acknowledgement. The language names the last entry by the term it was
-    /// created in, and drops acknowledgements from an earlier term of the replica.
-    private Mail writesDone(Ready ready) {
-        long term = raft.term();
-        LogMark mark = ready.logMark();
-        long index = mark == null ? 0 : mark.index();
-        long logTerm = mark == null ? 0 : raft.replica().log.termOrZero(index);
-        Snapshot snapshot = ready.snapshot();
-        String text =
-                Transcript.line(
-                                "AppendThread",
-                                String.valueOf(id),
-                                "MsgStorageAppendResp",
-                                term,
-                                logTerm,
-                                index)
-                        + (snapshot == null ? "" : Transcript.snapshotLine(snapshot));
-        return new Mail(
-                id,
-                "MsgStorageAppendResp",
-                text,
-                true,
-                node -> {
-                    acknowledgeWrites(raft.term() > term ? null : mark, snapshot);
-                    return "";
-                });
+    private static String contents(Ready ready) {
+        return Stream.of(ready.hardState(), ready.snapshot(), ready.entries())
+                .filter(part -> part != null && !part.equals(List.of()))
+                .map(Transcript::of)
+                .collect(Collectors.joining(" "));
     }
 
-    private String process(ArrayDeque<Work> queue, String nothing) {
-        if (queue.isEmpty()) {
-            return nothing;
+    private void write(Ready ready) {
+        if (!contents(ready).isEmpty()) {
+            report((ready.mustSync() ? "syncs " : "writes ") + contents(ready));
         }
-        Work work = queue.removeFirst();
-        work.action().run();
-        StringBuilder text = new StringBuilder("Processing:\n").append(work.text()).append('\n');
-        text.append("Responses:\n");
-        for (Mail response : work.responses()) {
-            text.append(response.text()).append('\n');
-            post.accept(response);
-        }
-        return text.toString();
-    }
-
-    private void persist(Ready ready) {
-        Snapshot snapshot = ready.snapshot();
-        if (snapshot != null) {
-            storage.restartAt(snapshot.index(), snapshot.term());
-            latest = snapshot;
+        if (ready.snapshot() != null) {
+            state = ready.snapshot();
+            storage.restartAt(state.index(), state.term());
         }
         storage.append(ready.entries());
         if (ready.hardState() != null) {
@@ -295,79 +175,60 @@ final class ScenarioNode {
         }
     }
 
+    private void finishWrite(Ready ready) {
+        for (Message message : ready.gated()) {
+            if (message.to() == id && !asynchronous) {
+                raft.step(message);
+            } else {
+                send(message);
+            }
+        }
+        Snapshot snapshot = ready.snapshot();
+        if (snapshot != null) {
+            complete("installed " + snapshot.index(), () -> raft.snapshotDurable(snapshot.index()));
+        }
+        LogMark mark = ready.logMark();
+        if (mark != null) {
+            complete(
+                    "durable " + Transcript.of(mark),
+                    () -> raft.logDurable(mark.leaderTerm(), mark.index()));
+        }
+    }
+
     private void apply(List<Entry> entries) {
+        if (!entries.isEmpty()) {
+            report("applies " + Transcript.of(entries));
+        }
         for (Entry entry : entries) {
-            ConfState members = latest.confState();
-            ByteSlice data = entry.data();
-            if (entry.kind() != EntryKind.NORMAL) {
-                ConfChange change = ConfChange.decode(entry.data());
-                members = raft.applyConfChange(change);
-                data = change.context();
+            ConfState members = state.confState();
+            ByteSlice data = state.data();
+            if (entry.kind() == EntryKind.NORMAL) {
+                data = data.concat(entry.data());
+            } else {
+                members = raft.applyConfChange(ConfChange.decode(entry.data()));
+                report("has " + Transcript.of(members));
             }
-            latest = new Snapshot(entry.index(), entry.term(), members, latest.data().concat(data));
+            state = new Snapshot(entry.index(), entry.term(), members, data);
         }
     }
 
-    /// What the language syncs for, besides entries; a snapshot it leaves to whoever installs it.
-    private boolean isNewPromise(HardState now) {
-        return now.term() != lastHardState.term() || now.vote() != lastHardState.vote();
+    private void finishApply(List<Entry> entries) {
+        if (!entries.isEmpty()) {
+            long last = entries.getLast().index();
+            complete("applied " + last, () -> raft.applied(last));
+        }
     }
 
-    /// The hard state to write in the eyes of the language, which knows no leader term.
-    private @Nullable HardState changedHardState(Ready ready) {
-        HardState now = ready.hardState();
-        if (now == null) {
-            return null;
+    private void complete(String what, Runnable action) {
+        if (asynchronous) {
+            inbox.add(new Input(null, "<- " + what, action));
+        } else {
+            action.run();
         }
-        boolean changed =
-                now.term() != lastHardState.term()
-                        || now.vote() != lastHardState.vote()
-                        || now.commit() != lastHardState.commit();
-        lastHardState = now;
-        return changed ? now : null;
     }
 
-    static Mail mail(Message message) {
-        return new Mail(
-                message.to(),
-                Transcript.kind(message),
-                Transcript.message(message),
-                false,
-                node -> node.receive(message));
-    }
-
-    private static String describe(
-            Ready ready, boolean mustSync, @Nullable HardState hardState, List<String> messages) {
-        StringBuilder text = new StringBuilder();
-        text.append("Ready MustSync=").append(mustSync).append(":\n");
-        SoftState soft = ready.softState();
-        if (soft != null) {
-            text.append(
-                    "Lead:%d State:%s%n".formatted(soft.leader(), Transcript.role(soft.role())));
-        }
-        if (hardState != null) {
-            text.append("HardState ").append(Transcript.hardState(hardState)).append('\n');
-        }
-        if (!ready.readStates().isEmpty()) {
-            text.append("ReadStates ");
-            List<String> reads = new ArrayList<>();
-            for (ReadState read : ready.readStates()) {
-                reads.add("{" + read.index() + " " + read.context() + "}");
-            }
-            text.append('[').append(String.join(" ", reads)).append("]\n");
-        }
-        if (!ready.entries().isEmpty()) {
-            text.append("Entries:\n").append(Transcript.entryLines(ready.entries()));
-        }
-        if (ready.snapshot() != null) {
-            text.append("Snapshot ").append(Transcript.snapshot(ready.snapshot())).append('\n');
-        }
-        if (!ready.committed().isEmpty()) {
-            text.append("CommittedEntries:\n").append(Transcript.entryLines(ready.committed()));
-        }
-        if (!messages.isEmpty()) {
-            text.append("Messages:\n").append(String.join("\n", messages)).append('\n');
-        }
-        return text.toString();
+    private void send(Message message) {
+        report("-> n" + message.to() + " " + Transcript.of(message));
+        network.accept(message);
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ class ScenarioTest {
     void transcriptIsAsWritten(Path file) throws IOException {
         String text = Files.readString(file);
         Script script = new Script(text);
-        String transcript = script.rewrite(script.run(ScenarioRunner.commandsFor(file)));
+        String transcript = script.rewrite(script.run(ScenarioRunner.commandsFor(script)));
         if (Boolean.getBoolean("regenerate")) {
             Files.writeString(file, transcript);
         } else {
@@ -37,18 +36,28 @@ class ScenarioTest {
     }
 
     @Test
-    void witnessSeesADifference() {
-        String text = "add-nodes 1 voters=(1) index=3\n----\nINFO 1 became leader at term 7\n";
-        StateWitness witness = new StateWitness();
-        new Script(text).run(witness);
-        assertThat(witness.differences()).containsExactly("line 1: leader7, ours follower0");
+    void comparisonFindsDifferentStates() {
+        assertThat(differences("add-nodes 1 voters=(1) index=3", "INFO 1 became leader at term 7"))
+                .containsExactly(
+                        "line 1: role is FOLLOWER, expected leader",
+                        "line 1: term is 0, expected 7");
+        assertThat(differences("vote cfg=(1) votes=(y)", "VoteLost")).hasSize(1);
+        assertThat(differences("vote cfg=(1) votes=(y)", "VoteWon")).isEmpty();
+        assertThat(differences("simple\nv1", "voters=(2)")).hasSize(1);
+        assertThat(differences("simple\nv1", "voters=(1)")).isEmpty();
     }
 
     @Test
-    void runnerSeesADifference() {
-        Script script = new Script("vote cfg=(1) votes=(y)\n----\nVoteLost\n");
-        List<Boolean> same = new ArrayList<>();
-        script.run(new QuorumScript()).forEach(o -> same.add(ScenarioRunner.isSame(o)));
-        assertThat(same).containsExactly(false);
+    void comparisonIgnoresTheWordingOfRefusals() {
+        assertThat(differences("leave-joint", "any error text")).isEmpty();
+        assertThat(differences("simple\nv1", "any error text"))
+                .containsExactly("line 1: refusal is false, expected true");
+    }
+
+    private static List<String> differences(String directive, String expected) {
+        Script script = new Script(directive + "\n----\n" + expected + "\n");
+        StateComparison comparison = new StateComparison(ScenarioRunner.commandsFor(script));
+        script.run(comparison);
+        return comparison.differences();
     }
 }

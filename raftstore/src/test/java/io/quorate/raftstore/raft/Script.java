@@ -61,6 +61,18 @@ final class Script {
                     .orElse(otherwise);
         }
 
+        /// The values of an option; none if it is absent.
+        List<String> values(String key) {
+            return arguments.stream()
+                    .filter(argument -> argument.key().equals(key))
+                    .flatMap(argument -> argument.values().stream())
+                    .toList();
+        }
+
+        List<Long> ids(String key) {
+            return values(key).stream().map(Long::valueOf).toList();
+        }
+
         boolean flag(String key) {
             return Boolean.parseBoolean(option(key, "false"));
         }
@@ -78,6 +90,10 @@ final class Script {
     Script(String text) {
         this.lines = Arrays.asList(text.split("\n", -1));
         parse();
+    }
+
+    String firstCommand() {
+        return directives.getFirst().command();
     }
 
     List<Outcome> run(Handler handler) {

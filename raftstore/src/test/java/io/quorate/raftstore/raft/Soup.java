@@ -114,11 +114,11 @@ final class Soup {
                 nodes.stream()
                         .max(Comparator.comparingLong(node -> node.raft.appliedIndex()))
                         .orElseThrow();
-        SortedSet<Long> ids = ConfChanger.restore(ahead.raft.confState()).all();
+        SortedSet<Long> ids = ahead.raft.confState().toMembers().all();
         SortedSet<Long> known = new TreeSet<>(ids);
         nodes.stream()
                 .filter(node -> ids.contains(node.id))
-                .forEach(node -> known.addAll(ConfChanger.restore(node.raft.confState()).all()));
+                .forEach(node -> known.addAll(node.raft.confState().toMembers().all()));
         return nodes.stream().filter(node -> known.contains(node.id)).toList();
     }
 
@@ -230,12 +230,8 @@ final class Soup {
     }
 
     private static boolean fits(Raft raft, ConfChange change) {
-        try {
-            ConfChanger.change(ConfChanger.restore(raft.confState()), change);
-            return true;
-        } catch (IllegalArgumentException unfit) {
-            return false;
-        }
+        return Reconfiguration.plan(raft.confState().toMembers(), change)
+                instanceof Reconfiguration.Accepted;
     }
 
     private void deliverAny() {

@@ -2,69 +2,72 @@ package io.quorate.raftstore.raft.progress;
 
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.raft.quorum.JointQuorum;
+import io.quorate.raftstore.raft.quorum.Majority;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Who belongs to a group, and as what. Immutable.
-///
-/// Invariants: learners do not vote; `learnersNext` are voters of the outgoing set alone; outside a
-/// joint configuration it is empty and `autoLeave` false.
-///
-/// @param learnersNext voters of the outgoing set that become learners when it is left: a voter
-///   cannot be a learner at the same time
-public record Members(
-        JointQuorum quorum,
-        SortedSet<Long> learners,
-        SortedSet<Long> learnersNext,
-        boolean autoLeave) {
-    public static final Members EMPTY =
-            new Members(
-                    JointQuorum.EMPTY,
-                    Collections.emptySortedSet(),
-                    Collections.emptySortedSet(),
-                    false);
-
-    public Members {
-        learners = Collections.unmodifiableSortedSet(new TreeSet<>(learners));
-        learnersNext = Collections.unmodifiableSortedSet(new TreeSet<>(learnersNext));
-        for (long learner : learners) {
-            Check.that(!quorum.contains(learner), "learner %s does not vote", learner);
-        }
-        for (long next : learnersNext) {
-            boolean leaving = quorum.outgoing().contains(next) && !quorum.incoming().contains(next);
-            Check.that(leaving, "learner-to-be %s votes only in the outgoing half", next);
-        }
-        Check.that(quorum.isJoint() || !autoLeave, "only a joint configuration is left");
+/// A configuration: the role that each peer is to have and, while it is joint, the former voters, who keep their vote
+/// whatever their new role. Immutable.
+public final class Members {
+    public enum Role {
+        VOTER,
+        LEARNER
     }
 
-    /// Whether `peer` replicates without voting. Learners to be still vote.
+    public static final Members EMPTY = new Members(Map.of(), Majority.EMPTY, false);
+
+    private final SortedMap<Long, Role> roles;
+    private final JointQuorum quorum;
+    private final boolean autoLeave;
+
+    /// @param formerVoters empty unless the configuration is joint
+    /// @param autoLeave whether the leader ends the joint phase on its own
+    public Members(Map<Long, Role> roles, Majority formerVoters, boolean autoLeave) {
+        Check.that(!formerVoters.isEmpty() || !autoLeave, "only a joint configuration is left");
+        this.roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+        this.quorum = new JointQuorum(Majority.of(withRole(Role.VOTER)), formerVoters);
+        this.autoLeave = autoLeave;
+    }
+
+    public SortedMap<Long, Role> roles() {
+        return roles;
+    }
+
+    /// In ascending order.
+    public List<Long> withRole(Role role) {
+        return roles.keySet().stream().filter(peer -> roles.get(peer) == role).toList();
+    }
+
+    public JointQuorum quorum() {
+        return quorum;
+    }
+
+    public boolean autoLeave() {
+        return autoLeave;
+    }
+
+    /// Whether `peer` receives the log but has no vote at present.
     public boolean isLearner(long peer) {
-        return learners.contains(peer);
+        return roles.containsKey(peer) && !quorum.contains(peer);
     }
 
-    /// Voters of both sets, and learners.
+    /// Every peer that receives the log.
     public SortedSet<Long> all() {
-        TreeSet<Long> all = new TreeSet<>(learners);
-        for (long voter : quorum.voters()) {
-            all.add(voter);
-        }
+        SortedSet<Long> all = new TreeSet<>(roles.keySet());
+        Arrays.stream(quorum.outgoing().voters()).forEach(all::add);
         return all;
     }
 
-    /// As `voters=(1 2)&&(1) learners=(3) learners_next=(1) autoleave`, absent parts left out.
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("voters=").append(quorum);
-        describe(text, " learners=", learners);
-        describe(text, " learners_next=", learnersNext);
-        return text.append(autoLeave ? " autoleave" : "").toString();
-    }
-
-    private static void describe(StringBuilder text, String name, SortedSet<Long> peers) {
-        if (!peers.isEmpty()) {
-            String ids = String.join(" ", peers.stream().map(String::valueOf).toList());
-            text.append(name).append('(').append(ids).append(')');
-        }
+        return roles
+                + (quorum.isJoint() ? " joint with " + quorum.outgoing() : "")
+                + (autoLeave ? " until applied" : "");
     }
 }

@@ -1,195 +1,182 @@
 package io.quorate.raftstore.raft.progress;
 
 import io.quorate.common.check.Check;
+import io.quorate.raftstore.raft.progress.Flow.Pipeline;
+import io.quorate.raftstore.raft.progress.Flow.Probe;
+import io.quorate.raftstore.raft.progress.Flow.SnapshotTransfer;
 
-/// How far one member's log is, as its leader sees it, and what may be sent to it.
+/// The leader's view of one member. The leader reports events and asks for its [Allowance]; the events select the
+/// [Flow]:
 ///
-/// Invariants: `match < next`; `match` never falls; in state PROBE `next` is the probed index.
+/// ```
+/// probe      acknowledged                   pipeline
+/// probe      rejected                       probe, further back
+/// pipeline   rejected or unreachable        probe at the match index
+/// any        snapshot sent                  transfer
+/// transfer   acknowledged within the log    pipeline
+/// transfer   finished                       probe at the snapshot, or at the match index if it failed
+/// ```
+///
+/// The match index never falls. The next index is derived from it and the flow, and so is always above it.
 public final class Progress {
-    private final Inflights inflights;
+    private final int windowAppends;
+    private final long windowBytes;
+    private Flow flow;
     private long match;
-    private long next;
 
-    /// The commit index last sent, so that a bare commit is not sent twice.
-    private long sentCommit;
+    /// The commit index in the last message that may have reached the member.
+    private long announcedCommit;
 
-    /// The index of the snapshot under way in state SNAPSHOT, zero otherwise.
-    private long pendingSnapshot;
-
-    private ProgressState state = ProgressState.PROBE;
-
-    /// Whether sending waits for an answer (or a heartbeat's, in case that one was lost).
-    private boolean paused;
-
-    /// Whether the member was heard of since the last quorum check.
+    /// Whether the member replied in this period between quorum checks, and in the previous one.
     private boolean active;
 
     private boolean wasActive;
 
-    Progress(long match, long next, boolean active, int inflightsMax, long inflightBytesMax) {
+    Progress(long match, long next, boolean active, int windowAppends, long windowBytes) {
         Check.that(match < next, "match stays below next");
+        Check.that(windowAppends > 0 && windowBytes > 0, "the window has room for an append");
         this.match = match;
-        this.next = next;
+        this.flow = new Probe(next - 1, false);
         this.active = active;
-        this.inflights = new Inflights(inflightsMax, inflightBytesMax);
+        this.windowAppends = windowAppends;
+        this.windowBytes = windowBytes;
     }
 
-    /// The answers of this member do not tell where the logs agree any more.
-    public void becomeProbe() {
-        long past = state == ProgressState.SNAPSHOT ? pendingSnapshot : 0;
-        reset(ProgressState.PROBE);
-        next = Math.max(match, past) + 1;
-        sentCommit = Math.min(sentCommit, next - 1);
+    /// The last index known to be durable on the member and equal to the leader's.
+    public long match() {
+        return match;
     }
 
-    /// The snapshot under way will not arrive: its index says nothing about where to go on.
-    public void forgetSnapshot() {
-        pendingSnapshot = 0;
+    public long next() {
+        return position() + 1;
     }
 
-    /// The member acknowledged up to `match`: send on from there without waiting.
-    public void becomeReplicate() {
-        reset(ProgressState.REPLICATE);
-        next = match + 1;
+    public Allowance allowance() {
+        return flow.allowance();
     }
 
-    /// A snapshot of `index` is on its way.
-    public void becomeSnapshot(long index) {
-        reset(ProgressState.SNAPSHOT);
-        pendingSnapshot = index;
-        next = index + 1;
-        sentCommit = index;
+    public boolean isPipelining() {
+        return flow instanceof Pipeline;
     }
 
-    /// The member has everything up to `index`. Returns whether that was news.
-    public boolean maybeUpdate(long index) {
-        if (index <= match) {
+    public boolean awaitsSnapshot() {
+        return flow instanceof SnapshotTransfer;
+    }
+
+    /// Whether the member has confirmed a log that ends at `lastIndex`, and nothing has put that in doubt.
+    public boolean isCaughtUp(long lastIndex) {
+        return isPipelining() && match == lastIndex;
+    }
+
+    public int appendsInFlight() {
+        return flow instanceof Pipeline pipeline ? pipeline.size() : 0;
+    }
+
+    /// Whether announcing `commit` would let the member commit more of what it was sent.
+    public boolean lacksCommit(long commit) {
+        return announcedCommit < Math.min(commit, position());
+    }
+
+    /// An append that starts at [#next()] was sent.
+    public void appendSent(int entries, long bytes, long commit) {
+        Check.that(allowance() != Allowance.NOTHING, "an append needs an allowance");
+        announcedCommit = commit;
+        if (flow instanceof Pipeline pipeline) {
+            pipeline.sent(position(), entries, bytes);
+        } else {
+            flow = new Probe(position(), entries > 0);
+        }
+    }
+
+    public void heartbeatSent(long commit) {
+        announcedCommit = commit;
+    }
+
+    public void snapshotSent(long index) {
+        flow = new SnapshotTransfer(index);
+        announcedCommit = index;
+    }
+
+    /// The member's log equals the leader's up to `index`.
+    ///
+    /// @param firstIndex the first entry that the leader can still send
+    /// @return false for a stale or duplicate reply, which changes nothing
+    public boolean acknowledged(long index, long firstIndex) {
+        boolean probing = flow instanceof Probe;
+        if (index < (probing ? match : match + 1)) {
             return false;
         }
         match = index;
-        next = Math.max(next, index + 1);
-        paused = false;
+        if (flow instanceof Pipeline pipeline) {
+            pipeline.replied(match);
+        } else if (probing || firstIndex <= match + 1) {
+            flow = new Pipeline(windowAppends, windowBytes);
+        }
         return true;
     }
 
-    /// The member refused an append that followed `rejected`; the logs may agree at `matchHint`.
-    /// Returns false for an answer that is out of date.
-    public boolean maybeDecrease(long rejected, long matchHint) {
-        if (state == ProgressState.REPLICATE) {
-            if (rejected <= match) {
+    /// The member lacks the leader's entry `previous`; the logs agree at most up to `bound`.
+    ///
+    /// @return false for a stale or duplicate reply, which changes nothing
+    public boolean rejected(long previous, long bound) {
+        switch (flow) {
+            case Probe probe when probe.position() == previous ->
+                    probeAt(Math.min(previous - 1, bound), false);
+            case Pipeline _ when previous > match -> probeAt(match, false);
+            case Probe _, Pipeline _, SnapshotTransfer _ -> {
                 return false;
             }
-            next = match + 1;
-            sentCommit = Math.min(sentCommit, next - 1);
-            return true;
         }
-        if (next - 1 != rejected) {
-            return false;
-        }
-        next = Math.max(Math.min(rejected, matchHint + 1), match + 1);
-        sentCommit = Math.min(sentCommit, next - 1);
-        paused = false;
         return true;
     }
 
-    /// An append with this many entries was sent.
-    public void sentEntries(int count, long bytes) {
-        Check.that(state != ProgressState.SNAPSHOT, "nothing is appended during a snapshot");
-        if (state == ProgressState.PROBE) {
-            paused |= count > 0;
-            return;
+    /// Serves as the retransmission timer: the member is up, so an awaited reply may have been lost.
+    public void heartbeatAnswered() {
+        switch (flow) {
+            case Probe probe -> flow = new Probe(probe.position(), false);
+            case Pipeline pipeline -> pipeline.replied(match);
+            case SnapshotTransfer _ -> {}
         }
-        if (count > 0) {
-            next += count;
-            inflights.add(next - 1, bytes);
+    }
+
+    /// The transport lost a message, so the appends after it will be rejected.
+    public void unreachable() {
+        if (isPipelining()) {
+            probeAt(match, false);
         }
-        // What is sent at the limit is a probe: if everything before it was lost, its answer,
-        // and with it the next heartbeat's, gets replication going again.
-        paused = inflights.isFull();
     }
 
-    public void sentCommit(long commit) {
-        sentCommit = commit;
+    /// The transport is done with the snapshot. Sending resumes with the member's next reply.
+    public void snapshotFinished(boolean arrived) {
+        if (flow instanceof SnapshotTransfer transfer) {
+            probeAt(arrived ? transfer.position() : match, true);
+        }
     }
 
-    /// Whether sending `commit` could tell the member anything new.
-    public boolean canBumpCommit(long commit) {
-        return commit > sentCommit && sentCommit < next - 1;
-    }
-
-    /// An answer came for everything in flight up to `index`.
-    public void freeInflights(long index) {
-        inflights.freeUpTo(index);
-    }
-
-    /// Whether an append may be sent now.
-    public boolean isPaused() {
-        return paused || state == ProgressState.SNAPSHOT;
-    }
-
-    /// Holds back until an answer arrives.
-    public void pause() {
-        paused = true;
-    }
-
-    /// A heartbeat was answered: try again, whatever was lost.
-    public void unpause() {
-        paused = false;
-    }
-
-    /// Whether an append may carry entries, rather than only probe.
-    public boolean mayCarryEntries() {
-        return state != ProgressState.REPLICATE || !inflights.isFull();
-    }
-
-    public void setActive(boolean heard) {
-        active = heard;
+    public void markActive() {
+        active = true;
     }
 
     public boolean isActive() {
         return active;
     }
 
-    /// From now on the member has to be heard of again.
-    public void beginPeriod(boolean heard) {
+    /// Starts the next period between quorum checks.
+    public void beginPeriod(boolean startsActive) {
         wasActive = active;
-        active = heard;
+        active = startsActive;
     }
 
-    /// Whether it was heard of in this period or in the one before.
     public boolean wasActiveLately() {
         return active || wasActive;
     }
 
-    public long match() {
-        return match;
+    private long position() {
+        return Math.max(match, flow.position());
     }
 
-    public long next() {
-        return next;
-    }
-
-    public ProgressState state() {
-        return state;
-    }
-
-    public long pendingSnapshot() {
-        return pendingSnapshot;
-    }
-
-    public int inflightCount() {
-        return inflights.count();
-    }
-
-    public boolean inflightsFull() {
-        return inflights.isFull();
-    }
-
-    private void reset(ProgressState newState) {
-        Check.that(match < next, "match stays below next");
-        state = newState;
-        paused = false;
-        pendingSnapshot = 0;
-        inflights.clear();
+    private void probeAt(long guess, boolean awaitsReply) {
+        flow = new Probe(Math.max(match, guess), awaitsReply);
+        announcedCommit = Math.min(announcedCommit, position());
     }
 }

@@ -1,18 +1,16 @@
 package io.quorate.raftstore.raft.progress;
 
 import io.quorate.common.check.Check;
-import io.quorate.raftstore.raft.quorum.VoteResult;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The members of a group with the progress of each, and the votes of the current election.
+/// The members of a group with the progress of each.
 public final class ProgressTracker {
     private final int inflightsMax;
     private final long inflightBytesMax;
     private Members members = Members.EMPTY;
     private NavigableMap<Long, Progress> progress = new TreeMap<>();
-    private final TreeMap<Long, Boolean> votes = new TreeMap<>();
 
     public ProgressTracker(int inflightsMax, long inflightBytesMax) {
         this.inflightsMax = inflightsMax;
@@ -61,7 +59,6 @@ public final class ProgressTracker {
     ///
     /// @param self the own id, whose log ends at `lastIndex`
     public void restart(long self, long lastIndex) {
-        votes.clear();
         progress.replaceAll(
                 (peer, old) -> fresh(peer == self ? lastIndex : 0, lastIndex + 1, false));
     }
@@ -73,20 +70,7 @@ public final class ProgressTracker {
 
     /// Whether a quorum was heard of lately.
     public boolean quorumActive() {
-        return members.quorum().voteResult(this::heardOf) == VoteResult.WON;
-    }
-
-    public void resetVotes() {
-        votes.clear();
-    }
-
-    /// Notes a vote; the first one of each peer counts.
-    public void recordVote(long peer, boolean granted) {
-        votes.putIfAbsent(peer, granted);
-    }
-
-    public VoteResult voteResult() {
-        return members.quorum().voteResult(votes::get);
+        return members.quorum().isMetBy(this::heardOf);
     }
 
     private long matchOf(long peer) {
@@ -94,9 +78,9 @@ public final class ProgressTracker {
         return known == null ? 0 : known.match();
     }
 
-    private @Nullable Boolean heardOf(long peer) {
+    private boolean heardOf(long peer) {
         Progress known = progress.get(peer);
-        return known == null ? null : known.isActive();
+        return known != null && known.isActive();
     }
 
     private Progress fresh(long match, long next, boolean active) {

@@ -3,6 +3,7 @@ package io.quorate.raftstore.raft.quorum;
 import io.quorate.common.check.Check;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,35 +46,42 @@ public final class Majority {
     ///
     /// @param acknowledged the highest index a voter acknowledged, zero for none
     public long committedIndex(LongUnaryOperator acknowledged) {
-        if (voters.length == 0) {
-            return Long.MAX_VALUE;
-        }
-        long[] indexes = new long[voters.length];
-        for (int i = 0; i < indexes.length; i++) {
-            indexes[i] = acknowledged.applyAsLong(voters[i]);
-            Check.that(indexes[i] >= 0, "an acknowledged index is not negative");
-        }
-        Arrays.sort(indexes);
-        // The upper part of the sorted indexes, from here on, holds more than half of them.
-        return indexes[indexes.length - (indexes.length / 2 + 1)];
-    }
-
-    public VoteResult voteResult(Ballots ballots) {
-        int granted = 0;
-        int missing = 0;
-        for (long voter : voters) {
-            @Nullable Boolean vote = ballots.of(voter);
-            if (vote == null) {
-                missing++;
-            } else if (vote) {
-                granted++;
+        long[] reached = new long[voters.length];
+        Arrays.setAll(reached, i -> acknowledged.applyAsLong(voters[i]));
+        long highest = isEmpty() ? Long.MAX_VALUE : 0;
+        for (long candidate : reached) {
+            Check.that(candidate >= 0, "an acknowledged index is not negative");
+            int copies = 0;
+            for (long index : reached) {
+                copies += index >= candidate ? 1 : 0;
+            }
+            if (suffice(copies)) {
+                highest = Math.max(highest, candidate);
             }
         }
-        int needed = voters.length == 0 ? 0 : voters.length / 2 + 1;
-        if (granted >= needed) {
-            return VoteResult.WON;
+        return highest;
+    }
+
+    /// Whether the voters that satisfy `agrees` are a majority.
+    public boolean isMetBy(LongPredicate agrees) {
+        return suffice(count(agrees));
+    }
+
+    /// Whether the sets differ by at most one voter, so that any two of their majorities intersect (thesis, 4.1).
+    public boolean isAdjacentTo(Majority other) {
+        return size() + other.size() - 2 * count(other::contains) <= 1;
+    }
+
+    private boolean suffice(int count) {
+        return 2 * count > size() || isEmpty();
+    }
+
+    private int count(LongPredicate test) {
+        int count = 0;
+        for (long voter : voters) {
+            count += test.test(voter) ? 1 : 0;
         }
-        return granted + missing >= needed ? VoteResult.PENDING : VoteResult.LOST;
+        return count;
     }
 
     @Override
@@ -86,13 +94,8 @@ public final class Majority {
         return Arrays.hashCode(voters);
     }
 
-    /// As `(1 2 3)`.
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("(");
-        for (int i = 0; i < voters.length; i++) {
-            text.append(i == 0 ? "" : " ").append(voters[i]);
-        }
-        return text.append(')').toString();
+        return Arrays.toString(voters);
     }
 }

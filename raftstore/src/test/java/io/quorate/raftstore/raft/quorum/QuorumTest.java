@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The arithmetic of quorums against its definition: for all small cases, and many random ones.
@@ -22,7 +21,7 @@ class QuorumTest {
                 long[] indexes = digits(number, 4, size);
                 assertThat(majority.committedIndex(voter -> indexes[(int) voter - 1]))
                         .as("%s of %s", majority, indexes)
-                        .isEqualTo(slowCommitted(indexes));
+                        .isEqualTo(lowerMedian(indexes));
             }
         }
     }
@@ -34,7 +33,7 @@ class QuorumTest {
             long cases = (long) Math.pow(3, size);
             for (long number = 0; number < cases; number++) {
                 long[] votes = digits(number, 3, size);
-                assertThat(majority.voteResult(voter -> vote(votes[(int) voter - 1])))
+                assertThat(result(majority, Majority.EMPTY, votes, 1))
                         .as("votes %s", votes)
                         .isEqualTo(slowResult(votes));
             }
@@ -55,9 +54,9 @@ class QuorumTest {
                             Math.min(
                                     incoming.committedIndex(voter -> indexes[(int) voter]),
                                     outgoing.committedIndex(voter -> indexes[(int) voter])));
-            VoteResult first = incoming.voteResult(voter -> vote(votes[(int) voter]));
-            VoteResult second = outgoing.voteResult(voter -> vote(votes[(int) voter]));
-            VoteResult both = joint.voteResult(voter -> vote(votes[(int) voter]));
+            VoteResult first = result(incoming, Majority.EMPTY, votes, 0);
+            VoteResult second = result(outgoing, Majority.EMPTY, votes, 0);
+            VoteResult both = result(incoming, outgoing, votes, 0);
             assertThat(both == VoteResult.WON)
                     .isEqualTo(first == VoteResult.WON && second == VoteResult.WON);
             assertThat(both == VoteResult.LOST)
@@ -72,8 +71,7 @@ class QuorumTest {
             List<Integer> winning = new ArrayList<>();
             for (int set = 0; set < 1 << size; set++) {
                 int members = set;
-                if (majority.voteResult(voter -> (members >> (voter - 1) & 1) == 1)
-                        == VoteResult.WON) {
+                if (majority.isMetBy(voter -> (members >> (voter - 1) & 1) == 1)) {
                     winning.add(set);
                 }
             }
@@ -88,7 +86,7 @@ class QuorumTest {
     @Test
     void emptyMajorityAgreesToEverything() {
         assertThat(Majority.EMPTY.committedIndex(voter -> 0)).isEqualTo(Long.MAX_VALUE);
-        assertThat(Majority.EMPTY.voteResult(voter -> false)).isEqualTo(VoteResult.WON);
+        assertThat(Majority.EMPTY.isMetBy(voter -> false)).isTrue();
     }
 
     private static Majority randomMajority(SplittableRandom random, int sizeMin) {
@@ -96,15 +94,8 @@ class QuorumTest {
         return Majority.of(random.longs(size, 1, VOTERS_MAX + 1).boxed().toList());
     }
 
-    private static long slowCommitted(long[] indexes) {
-        long best = 0;
-        for (long candidate : indexes) {
-            long reached = LongStream.of(indexes).filter(index -> index >= candidate).count();
-            if (2 * reached > indexes.length) {
-                best = Math.max(best, candidate);
-            }
-        }
-        return best;
+    private static long lowerMedian(long[] indexes) {
+        return LongStream.of(indexes).sorted().toArray()[(indexes.length - 1) / 2];
     }
 
     private static VoteResult slowResult(long[] votes) {
@@ -116,8 +107,16 @@ class QuorumTest {
         return 2 * (granted + missing) > votes.length ? VoteResult.PENDING : VoteResult.LOST;
     }
 
-    private static @Nullable Boolean vote(long digit) {
-        return digit == 2 ? null : digit == 1;
+    /// A vote is 0 for refused, 1 for granted and 2 for missing.
+    private static VoteResult result(
+            Majority incoming, Majority outgoing, long[] votes, int firstVoter) {
+        Tally tally = new Tally();
+        for (int i = 0; i < votes.length; i++) {
+            if (votes[i] != 2) {
+                tally.record(firstVoter + i, votes[i] == 1);
+            }
+        }
+        return tally.result(new JointQuorum(incoming, outgoing));
     }
 
     private static long[] digits(long number, int base, int count) {

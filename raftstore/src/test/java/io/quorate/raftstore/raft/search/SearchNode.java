@@ -14,7 +14,6 @@ import io.quorate.raftstore.raft.RaftConfig;
 import io.quorate.raftstore.raft.RaftRole;
 import io.quorate.raftstore.raft.Ready;
 import io.quorate.raftstore.raft.StoreSupport;
-import io.quorate.raftstore.raft.quorum.VoteResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,9 +108,7 @@ final class SearchNode {
         LeaseGrounds grounds = raft.leaseGrounds();
         return grounds != null
                 && grounds.quorum()
-                                .voteResult(
-                                        peer -> peer == id || grounds.epochs().containsKey(peer))
-                        == VoteResult.WON;
+                        .isMetBy(peer -> peer == id || grounds.epochs().containsKey(peer));
     }
 
     private void takeReadys(List<Message> sent) {
