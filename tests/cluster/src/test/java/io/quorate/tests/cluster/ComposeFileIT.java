@@ -54,6 +54,7 @@ final class ComposeFileIT {
             for (Subprocess process : processes) {
                 process.close();
             }
+            installation.uninstall();
         }
     }
 

@@ -65,4 +65,10 @@ final class Installation {
         builder.environment().putAll(environment);
         return builder.directory(workingDirectory.toFile());
     }
+
+    /// Removes the links and the read-only mode, which would disturb the deletion of the temporary directory.
+    void uninstall() throws IOException {
+        Subprocess.run("chmod", "-R", "u+w", home.toString());
+        Subprocess.run("rm", "-r", bin.toString(), runtime.toString());
+    }
 }

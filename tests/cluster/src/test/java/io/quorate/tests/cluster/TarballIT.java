@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,11 @@ final class TarballIT {
     @BeforeAll
     static void unpack(@TempDir Path directory) throws IOException {
         installation = new Installation(directory);
+    }
+
+    @AfterAll
+    static void uninstall() throws IOException {
+        installation.uninstall();
     }
 
     @Test
