@@ -1,5 +1,6 @@
 package io.quorate.region;
 
+import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
@@ -167,7 +168,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (refusal != null && request instanceof RegionRequest.Prewrite && replica.isLeading()) {
             return refusal;
         }
-        return replica.handle(request, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+        try {
+            return replica.handle(request, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+        } catch (InvariantBroken broken) {
+            // The thread may be that of a statement, which survives other failed checks.
+            throw broken.fatal();
+        }
     }
 
     @Override

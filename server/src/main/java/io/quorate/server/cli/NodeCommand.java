@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
+
+    @Mixin private ConnectionOptions connections = new ConnectionOptions();
 
     @Option(names = "--id", paramLabel = "N", required = true, description = "its number")
     private int id;
@@ -97,6 +100,7 @@ final class NodeCommand implements Callable<Integer> {
         others.remove(self);
         long clusterId = Addresses.clusterId(cluster);
         NodeFaults faults = faults();
+        int connectionsMax = connections.connectionsMax();
         InetSocketAddress given = Addresses.parse(listen);
         InetSocketAddress peerAddress =
                 Addresses.bindable("--listen", given.getHostString(), given.getPort());
@@ -117,7 +121,12 @@ final class NodeCommand implements Callable<Integer> {
         CountDownLatch waiting = Running.announceWait(peers);
         QuorateNode node =
                 new QuorateNode(
-                        env, clusterId, List.copyOf(all.keySet()), faults, SharedHeap.of(1));
+                        env,
+                        clusterId,
+                        List.copyOf(all.keySet()),
+                        faults,
+                        SharedHeap.of(1),
+                        connectionsMax);
         node.listen(pgAddress);
         InetAddress host = pgAddress.getAddress();
         Running.awaitAnswer(

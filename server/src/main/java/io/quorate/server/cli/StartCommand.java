@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -27,6 +28,8 @@ final class StartCommand implements Callable<Integer> {
     private static final String HOST = "127.0.0.1";
 
     @Spec private @Nullable CommandSpec spec;
+
+    @Mixin private ConnectionOptions connections = new ConnectionOptions();
 
     @Option(
             names = "--data",
@@ -63,7 +66,8 @@ final class StartCommand implements Callable<Integer> {
                         data.toAbsolutePath(),
                         Addresses.clusterId("local"),
                         NodeFaults.NONE,
-                        new Running());
+                        new Running(),
+                        connections.connectionsMax());
         Integer wanted = pgPort;
         List<Integer> ports;
         try {

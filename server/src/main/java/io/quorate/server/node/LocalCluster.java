@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.env.Turns;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.HeapBudget;
 import io.quorate.server.net.LocalHub;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -27,9 +28,26 @@ public final class LocalCluster implements AutoCloseable {
     /// ended: what it still does for its transactions must not keep their locks alive.
     public static LocalCluster start(
             int count, Path directory, long clusterId, NodeFaults faults, Halt onHalt) {
+        return start(
+                count,
+                directory,
+                clusterId,
+                faults,
+                onHalt,
+                HeapBudget.ofThisProcess().connectionsMax());
+    }
+
+    /// @param connectionsMax `max_connections` of each node
+    public static LocalCluster start(
+            int count,
+            Path directory,
+            long clusterId,
+            NodeFaults faults,
+            Halt onHalt,
+            int connectionsMax) {
         LocalCluster cluster = new LocalCluster();
         try {
-            cluster.open(count, directory, clusterId, faults, onHalt);
+            cluster.open(count, directory, clusterId, faults, onHalt, connectionsMax);
         } catch (RuntimeException | Error e) {
             cluster.close();
             throw e;
@@ -39,7 +57,13 @@ public final class LocalCluster implements AutoCloseable {
 
     private LocalCluster() {}
 
-    private void open(int count, Path directory, long clusterId, NodeFaults faults, Halt onHalt) {
+    private void open(
+            int count,
+            Path directory,
+            long clusterId,
+            NodeFaults faults,
+            Halt onHalt,
+            int connectionsMax) {
         List<NodeId> ids = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
             ids.add(new NodeId(number));
@@ -60,7 +84,8 @@ public final class LocalCluster implements AutoCloseable {
                                 hub.leave(node);
                                 onHalt.halt(node, reason, cause);
                             });
-            opening.submit(() -> new QuorateNode(env, clusterId, ids, faults, heap));
+            opening.submit(
+                    () -> new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax));
         }
         threads.shutdown();
         for (int opened = 0; opened < count; opened++) {

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// Waits for something to become true.
-final class Await {
+public final class Await {
     private static final long DEADLINE_SECONDS = 90;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -13,12 +13,12 @@ final class Await {
 
     /// What may fail until it comes true.
     @FunctionalInterface
-    interface Condition {
+    public interface Condition {
         boolean holds() throws SQLException;
     }
 
     /// Tries until the condition holds; an [SQLException] means not yet.
-    static void until(String what, Condition condition) {
+    public static void until(String what, Condition condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
         SQLException last = null;
         while (System.nanoTime() < deadline) {
