@@ -1,30 +1,30 @@
 package io.quorate.pgwire;
 
-import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session;
-import java.security.MessageDigest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Who may cancel what: the secrets given to clients at their start. Right and wrong keys are answered
-/// alike, with silence.
+/// The sessions of this server that a cancel request can reach. Right and wrong keys both get no reply.
 final class CancelKeys {
-    private record Entry(byte[] secret, Session session) {}
+    private record Entry(Client client, Session session) {}
 
     private final Map<Integer, Entry> entries = new ConcurrentHashMap<>();
 
-    void register(Session session, byte[] secret) {
-        entries.put(session.processId(), new Entry(secret, session));
+    void register(Session session, Client client) {
+        entries.put(session.processId(), new Entry(client, session));
     }
 
     void remove(Session session) {
         entries.remove(session.processId());
     }
 
-    void cancel(int processId, ByteSlice secret) {
+    /// Cancels the session's statement if the key is right. False if the session is not on this server.
+    boolean cancel(int processId, int key) {
         Entry entry = entries.get(processId);
-        if (entry != null && MessageDigest.isEqual(entry.secret(), secret.toByteArray())) {
+        if (entry != null && entry.client().hasCancelKey(key)) {
             entry.session().cancel();
         }
+        return entry != null;
     }
 }

@@ -8,11 +8,11 @@ import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Portal.Outcome;
 import io.quorate.sql.api.Prepared;
+import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class Conversation {
 
     private static final int FLUSH_BYTES = 32 * 1024;
-    private static final int[] TEXT = {};
 
     private final Session session;
     private final ConnectionIo io;
@@ -32,11 +31,13 @@ final class Conversation {
     /// Which settings were compared with those reported last.
     private Map<String, String> settingsSeen = Map.of();
 
-    private final Map<String, BoundPortal> portals = new LinkedHashMap<>();
+    private final Portals portals;
+    private final CopyFlow copies;
     private @Nullable Prepared unnamed;
     private boolean skipping;
 
-    private record BoundPortal(Portal portal, int[] resultFormats) {}
+    /// Whether ReadyForQuery was the last thing that happened.
+    private boolean idle = true;
 
     Conversation(
             Session session, ConnectionIo io, ReplyWriter reply, Map<String, String> reported) {
@@ -44,10 +45,30 @@ final class Conversation {
         this.io = io;
         this.reply = reply;
         this.reported = reported;
+        portals = new Portals(session);
+        copies = new CopyFlow(io, reply);
+    }
+
+    /// Waits for the client's next message. Throws when an idle timeout expires, which ends the connection.
+    FrontendMessage awaitMessage() {
+        long timeoutMillis = idle ? session.idleTimeoutMillis() : 0;
+        FrontendMessage message =
+                timeoutMillis == 0 ? io.next() : io.next(timeoutMillis * 1_000_000);
+        if (message != null) {
+            return message;
+        }
+        throw session.transactionStatus() == TransactionStatus.IDLE
+                ? new QuorateException(
+                        ErrorCode.IDLE_SESSION_TIMEOUT,
+                        "terminating connection due to idle-session timeout")
+                : new QuorateException(
+                        ErrorCode.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+                        "terminating connection due to idle-in-transaction timeout");
     }
 
     /// Takes one message; false when the connection is over. A thrown QuorateException ends it too.
     boolean take(FrontendMessage message) {
+        idle = false;
         if (skipping && !endsSkipping(message)) {
             return true;
         }
@@ -61,7 +82,7 @@ final class Conversation {
             case FrontendMessage.Broken broken -> {
                 String error = broken.error();
                 if (error != null) {
-                    throw new QuorateException(ErrorCode.PROTOCOL_VIOLATION, error);
+                    throw new QuorateException(broken.code(), error);
                 }
                 return false;
             }
@@ -75,6 +96,7 @@ final class Conversation {
                     throw new QuorateException(
                             ErrorCode.PROTOCOL_VIOLATION, "a connection opens only once");
             case FrontendMessage.Malformed malformed when malformed.complete() -> {
+                skipping = false;
                 report(malformed(malformed));
                 ready();
             }
@@ -93,6 +115,7 @@ final class Conversation {
 
     private static boolean endsSkipping(FrontendMessage message) {
         return message instanceof FrontendMessage.Sync
+                || (message instanceof FrontendMessage.Malformed bad && bad.type() == 'S')
                 || message instanceof FrontendMessage.Terminate
                 || message instanceof FrontendMessage.Gone
                 || message instanceof FrontendMessage.Broken;
@@ -100,30 +123,35 @@ final class Conversation {
 
     private void simpleQuery(String sql) {
         try {
-            closePortal("");
+            portals.close("");
             unnamed = null;
             List<ScriptStatement> script = session.parseScript(sql);
-            if (script.isEmpty()) {
-                reply.bare('I');
-            }
-            for (ScriptStatement statement : script) {
-                if (script.size() == 1) {
+
+            Outcome last = new Outcome.Empty();
+            for (int i = 0; i < script.size(); i++) {
+                if (i > 0) {
+                    complete(last);
+                } else if (script.size() == 1) {
                     session.expectSync();
                 }
-                runSimple(session.prepare(statement));
+                last = runSimple(session.prepare(script.get(i)));
             }
+            // The last statement is complete only once the implicit transaction has committed.
             session.sync();
+            complete(last);
         } catch (RuntimeException | Error failure) {
             report(InternalErrors.ofStatement(failure));
-        } finally {
-            forgetPortalsOutsideTransaction();
         }
         ready();
     }
 
-    private void runSimple(Prepared prepared) {
-        try (Portal portal = session.bind(prepared, List.of(), new boolean[0])) {
-            run(new BoundPortal(portal, TEXT), 0, portal.returnsRows());
+    private Outcome runSimple(Prepared prepared) {
+        Portals.Entry bound = portals.bind("", prepared, List.of(), new boolean[0], Portals.TEXT);
+        try (Portal portal = bound.portal()) {
+            if (portal.returnsRows()) {
+                reply.rowDescription(portal.columns(), Portals.TEXT);
+            }
+            return run(bound, 0);
         }
     }
 
@@ -136,21 +164,27 @@ final class Conversation {
                         describeStatement(describe.statement());
                 case FrontendMessage.DescribePortal describe -> describePortal(describe.portal());
                 case FrontendMessage.Execute execute -> {
-                    BoundPortal bound = portal(execute.portal());
-                    if (io.peek() instanceof FrontendMessage.Sync) {
+                    Portals.Entry bound = portals.require(execute.portal());
+                    if (io.peek() instanceof FrontendMessage.Sync
+                            && !bound.portal().readsFromClient()) {
                         session.expectSync();
                     }
-                    run(bound, execute.rowsMax(), false);
+                    complete(run(bound, execute.rowsMax()));
                 }
                 case FrontendMessage.CloseStatement close -> {
                     closeStatement(close.statement());
                     reply.bare('3');
                 }
                 case FrontendMessage.ClosePortal close -> {
-                    closePortal(close.portal());
+                    portals.close(close.portal());
                     reply.bare('3');
                 }
-                case FrontendMessage.Malformed malformed -> throw malformed(malformed);
+                case FrontendMessage.Malformed malformed -> {
+                    if (malformed.type() == 'P') {
+                        unnamed = null;
+                    }
+                    throw malformed(malformed);
+                }
                 default ->
                         throw new QuorateException(
                                 ErrorCode.PROTOCOL_VIOLATION, "not an extended query message");
@@ -159,13 +193,16 @@ final class Conversation {
             report(InternalErrors.ofStatement(failure));
             skipping = true;
         }
-        if (reply.buffer().length() >= FLUSH_BYTES) {
+        // An error goes out at once, because the Flush behind it is skipped.
+        if (skipping || reply.buffer().length() >= FLUSH_BYTES) {
             io.send(reply.buffer());
         }
     }
 
     private void parse(FrontendMessage.Parse parse) {
         if (parse.statement().isEmpty()) {
+            // The previous one must not survive a failure.
+            unnamed = null;
             unnamed = session.prepare(parse.sql(), parse.parameterTypes());
         } else {
             session.prepare(parse.statement(), parse.sql(), parse.parameterTypes());
@@ -182,7 +219,7 @@ final class Conversation {
     }
 
     private void bind(FrontendMessage.Bind bind) {
-        Prepared prepared = statement(bind.statement());
+        Prepared prepared = session.revalidate(statement(bind.statement()));
         int expected = prepared.parameterTypes().length;
         if (bind.values().size() != expected) {
             throw new QuorateException(
@@ -199,17 +236,12 @@ final class Conversation {
             checkFormats(
                     bind.resultFormats(), prepared.columns().size(), "result formats", "columns");
         }
-        if (!bind.portal().isEmpty() && portals.containsKey(bind.portal())) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_CURSOR, "cursor \"" + bind.portal() + "\" already exists");
-        }
-        closePortal(bind.portal());
+
         boolean[] binary = new boolean[expected];
         for (int i = 0; i < expected; i++) {
             binary[i] = isBinary(bind.parameterFormats(), i);
         }
-        Portal portal = session.bind(prepared, bind.values(), binary);
-        portals.put(bind.portal(), new BoundPortal(portal, bind.resultFormats()));
+        portals.bind(bind.portal(), prepared, bind.values(), binary, bind.resultFormats());
         reply.bare('2');
     }
 
@@ -231,16 +263,19 @@ final class Conversation {
 
     private void describeStatement(String name) {
         Prepared prepared = statement(name);
+        requireDescribable(prepared.returnsRows());
         reply.parameterDescription(prepared.parameterTypes());
-        if (prepared.returnsRows()) {
-            reply.rowDescription(prepared.columns(), TEXT);
+        Prepared current = session.revalidate(prepared);
+        if (current.returnsRows()) {
+            reply.rowDescription(current.columns(), Portals.TEXT);
         } else {
             reply.bare('n');
         }
     }
 
     private void describePortal(String name) {
-        BoundPortal bound = portal(name);
+        Portals.Entry bound = portals.require(name);
+        requireDescribable(bound.portal().returnsRows());
         if (bound.portal().returnsRows()) {
             reply.rowDescription(bound.portal().columns(), bound.resultFormats());
         } else {
@@ -260,30 +295,18 @@ final class Conversation {
         return prepared;
     }
 
-    private BoundPortal portal(String name) {
-        BoundPortal portal = portals.get(name);
-        if (portal == null) {
+    private void requireDescribable(boolean returnsRows) {
+        if (returnsRows && session.transactionStatus() == TransactionStatus.FAILED) {
             throw new QuorateException(
-                    ErrorCode.INVALID_CURSOR_NAME, "portal \"" + name + "\" does not exist");
-        }
-        return portal;
-    }
-
-    private void closePortal(String name) {
-        BoundPortal open = portals.remove(name);
-        if (open != null) {
-            open.portal().close();
+                    ErrorCode.IN_FAILED_SQL_TRANSACTION,
+                    "current transaction is aborted, commands ignored until end of transaction block");
         }
     }
 
-    /// Executes a portal up to `rowsMax` rows, with a description first where the simple protocol
-    /// wants one.
-    private void run(BoundPortal bound, int rowsMax, boolean describe) {
+    /// Sends up to `rowsMax` rows, or carries out a whole COPY. The outcome is for [#complete].
+    private Outcome run(Portals.Entry bound, int rowsMax) {
         Portal portal = bound.portal();
-        if (describe) {
-            reply.rowDescription(portal.columns(), bound.resultFormats());
-        }
-        List<io.quorate.sql.api.ResultColumn> columns = portal.columns();
+        List<ResultColumn> columns = portal.columns();
         Outcome outcome =
                 portal.execute(
                         rowsMax,
@@ -294,19 +317,21 @@ final class Conversation {
                             }
                         });
         sendNotices();
-        switch (outcome) {
-            case Outcome.Complete complete -> complete(complete.tag());
-            case Outcome.Suspended _ -> reply.bare('s');
-            case Outcome.Empty _ -> reply.bare('I');
-            case Outcome.CopyIn copy -> complete(new CopyFlow(io, reply).receive(copy.sink()));
-            case Outcome.CopyOut copy -> complete(new CopyFlow(io, reply).send(copy.source()));
-        }
+        return switch (outcome) {
+            case Outcome.CopyIn copy -> new Outcome.Complete(copies.receive(copy.sink()));
+            case Outcome.CopyOut copy -> new Outcome.Complete(copies.send(copy.source()));
+            case Outcome.Complete _, Outcome.Suspended _, Outcome.Empty _ -> outcome;
+        };
     }
 
-    private void complete(String tag) {
+    private void complete(Outcome outcome) {
         sendNotices();
-        sendChangedSettings();
-        reply.commandComplete(tag);
+        if (outcome instanceof Outcome.Complete(String tag)) {
+            reply.commandComplete(tag);
+            portals.prune();
+        } else {
+            reply.bare(outcome instanceof Outcome.Suspended ? 's' : 'I');
+        }
     }
 
     private void sync() {
@@ -316,23 +341,19 @@ final class Conversation {
         } catch (RuntimeException | Error failure) {
             report(InternalErrors.ofStatement(failure));
         }
-        forgetPortalsOutsideTransaction();
+
         ready();
     }
 
     private void ready() {
+        idle = true;
+        if (session.transactionStatus() == TransactionStatus.IDLE) {
+            portals.closeAll();
+        }
         sendNotices();
         sendChangedSettings();
         reply.readyForQuery(session.transactionStatus());
         io.send(reply.buffer());
-    }
-
-    /// Portals live as long as their transaction.
-    private void forgetPortalsOutsideTransaction() {
-        if (session.transactionStatus() == TransactionStatus.IDLE && !portals.isEmpty()) {
-            portals.values().forEach(bound -> bound.portal().close());
-            portals.clear();
-        }
     }
 
     private void report(QuorateException error) {
@@ -343,6 +364,11 @@ final class Conversation {
             throw error;
         }
         reply.error("ERROR", error);
+        if (copies.lostSynchronization()) {
+            throw new QuorateException(
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "terminating connection because protocol synchronization was lost");
+        }
     }
 
     private void functionCall() {

@@ -14,10 +14,16 @@ final class CopyFlow {
 
     private final ConnectionIo io;
     private final ReplyWriter reply;
+    private boolean lostSynchronization;
 
     CopyFlow(ConnectionIo io, ReplyWriter reply) {
         this.io = io;
         this.reply = reply;
+    }
+
+    /// Whether a COPY was interrupted by a message that does not belong in it. The connection must end.
+    boolean lostSynchronization() {
+        return lostSynchronization;
     }
 
     /// Takes the client's data to its end and returns the command tag.
@@ -47,16 +53,8 @@ final class CopyFlow {
                             "unexpected EOF on client connection with an open transaction");
                 }
                 default -> {
+                    lostSynchronization = true;
                     sink.abort("protocol error");
-                    reply.error(
-                            "ERROR",
-                            ErrorCode.PROTOCOL_VIOLATION.sqlState(),
-                            "unexpected message during COPY from stdin");
-                    io.send(reply.buffer());
-                    io.post(
-                            new FrontendMessage.Broken(
-                                    "terminating connection because protocol synchronization was"
-                                            + " lost"));
                     throw new QuorateException(
                             ErrorCode.PROTOCOL_VIOLATION,
                             "unexpected message during COPY from stdin");

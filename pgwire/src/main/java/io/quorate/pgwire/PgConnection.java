@@ -10,6 +10,7 @@ import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -32,6 +33,7 @@ final class PgConnection implements Client {
     private final SqlEngine engine;
     private final CancelKeys cancelKeys;
     private final ConnectionIo io;
+    private final int cancelKey;
     private final ReplyWriter reply = new ReplyWriter(new ByteWriter(8192));
     private final Promise<Boolean> ended = new Promise<>();
     private volatile boolean shuttingDown;
@@ -42,6 +44,9 @@ final class PgConnection implements Client {
         this.engine = engine;
         this.cancelKeys = cancelKeys;
         this.io = io;
+        byte[] secret = new byte[Integer.BYTES];
+        env.random().nextSecret(secret);
+        cancelKey = ByteBuffer.wrap(secret).getInt();
     }
 
     void start(Runnable onEnd) {
@@ -65,6 +70,11 @@ final class PgConnection implements Client {
     @Override
     public @Nullable InetSocketAddress address() {
         return io.remoteAddress() instanceof InetSocketAddress address ? address : null;
+    }
+
+    @Override
+    public boolean hasCancelKey(int key) {
+        return key == cancelKey;
     }
 
     /// Ends the connection from outside: the client gets 57P01.
@@ -92,13 +102,30 @@ final class PgConnection implements Client {
             first = io.next();
         }
         switch (first) {
-            case FrontendMessage.CancelRequest cancel ->
-                    cancelKeys.cancel(cancel.processId(), cancel.secret());
+            case FrontendMessage.CancelRequest cancel -> cancel(cancel);
             case FrontendMessage.Startup startup -> converse(startup);
             case FrontendMessage.Broken broken -> breakOff(broken);
             default -> {
                 // Gone before it said anything.
             }
+        }
+    }
+
+    /// Behind a load balancer the request may reach any node.
+    private void cancel(FrontendMessage.CancelRequest request) {
+        if (request.secret().length() != Integer.BYTES) {
+            return;
+        }
+        int key = request.secret().asByteBuffer().getInt();
+        try {
+            if (!cancelKeys.cancel(request.processId(), key)) {
+                engine.forwardCancel(request.processId(), key);
+            }
+        } catch (QuorateException unreachable) {
+            log.warn(
+                    "cancel request not delivered pid={} reason={}",
+                    request.processId(),
+                    unreachable.message());
         }
     }
 
@@ -110,11 +137,9 @@ final class PgConnection implements Client {
         }
         current = session;
         io.whenLost(session::abandon);
-        byte[] secret = new byte[4];
-        env.random().nextSecret(secret);
-        cancelKeys.register(session, secret);
+        cancelKeys.register(session, this);
         try {
-            Map<String, String> reported = greet(startup, session, secret);
+            Map<String, String> reported = greet(startup, session);
             serve(session, reported);
         } finally {
             cancelKeys.remove(session);
@@ -130,7 +155,7 @@ final class PgConnection implements Client {
                     "no PostgreSQL user name specified in startup packet");
             return null;
         }
-        String database = startup.parameters().getOrDefault("database", user);
+        String database = startup.parameters().getOrDefault("database", "");
         Map<String, String> settings = new LinkedHashMap<>();
         startup.parameters()
                 .forEach((name, value) -> {
@@ -140,24 +165,30 @@ final class PgConnection implements Client {
                 });
         try {
             settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
-            return engine.open(user, database, settings, this);
+            return engine.open(user, database.isEmpty() ? user : database, settings, this);
         } catch (QuorateException refused) {
             reply.error("FATAL", refused);
             return null;
         }
     }
 
-    private Map<String, String> greet(
-            FrontendMessage.Startup startup, Session session, byte[] secret) {
+    private Map<String, String> greet(FrontendMessage.Startup startup, Session session) {
         List<String> unknown =
                 startup.parameters().keySet().stream().filter(n -> n.startsWith("_pq_.")).toList();
         if (startup.minor() > 0 || !unknown.isEmpty()) {
             reply.negotiateProtocol(unknown);
         }
         reply.authenticationOk();
+        session.takeNotices().forEach(reply::notice);
+        if (!startup.parameters()
+                .getOrDefault("replication", "off")
+                .matches("(?i)off|false|no|0")) {
+            reply.notice(
+                    new Notice("WARNING", "0A000", "\"replication\" has no effect", null, null));
+        }
         Map<String, String> reported = new TreeMap<>(session.reportedSettings());
         reported.forEach(reply::parameterStatus);
-        reply.backendKeyData(session.processId(), ByteBuffer.wrap(secret).getInt());
+        reply.backendKeyData(session.processId(), cancelKey);
         reply.readyForQuery(session.transactionStatus());
         io.send(reply.buffer());
         return reported;
@@ -165,23 +196,20 @@ final class PgConnection implements Client {
 
     private void serve(Session session, Map<String, String> reported) {
         Conversation conversation = new Conversation(session, io, reply, reported);
-        boolean open = true;
-        while (open) {
-            FrontendMessage message = io.next();
-            if (shuttingDown) {
-                reply.fatal(
-                        ErrorCode.ADMIN_SHUTDOWN,
-                        "terminating connection due to administrator command");
-                io.send(reply.buffer());
-                return;
-            }
-            try {
+        try {
+            boolean open = true;
+            while (open) {
+                FrontendMessage message = conversation.awaitMessage();
+                if (shuttingDown) {
+                    throw new QuorateException(
+                            ErrorCode.ADMIN_SHUTDOWN,
+                            "terminating connection due to administrator command");
+                }
                 open = session.attend(() -> takeRun(conversation, message));
-            } catch (QuorateException fatal) {
-                reply.error("FATAL", fatal);
-                io.send(reply.buffer());
-                open = false;
             }
+        } catch (QuorateException fatal) {
+            reply.error("FATAL", fatal);
+            io.send(reply.buffer());
         }
     }
 
@@ -215,7 +243,7 @@ final class PgConnection implements Client {
     private void breakOff(FrontendMessage.Broken broken) {
         String error = broken.error();
         if (error != null) {
-            reply.fatal(ErrorCode.FEATURE_NOT_SUPPORTED, error);
+            reply.fatal(broken.code(), error);
             io.send(reply.buffer());
         }
     }

@@ -26,7 +26,7 @@ final class StartupOptions {
             } else if (word.startsWith("-c")) {
                 put(word.substring(2), settings);
             } else if (word.startsWith("--")) {
-                put(word.substring(2).replace('-', '_'), settings);
+                put(word.substring(2), settings);
             } else {
                 throw invalid(word);
             }
@@ -39,7 +39,9 @@ final class StartupOptions {
         if (equals <= 0) {
             throw invalid(assignment);
         }
-        settings.put(assignment.substring(0, equals), assignment.substring(equals + 1));
+        settings.put(
+                assignment.substring(0, equals).replace('-', '_'),
+                assignment.substring(equals + 1));
     }
 
     private static QuorateException invalid(String word) {

@@ -185,6 +185,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         }
 
         @Override
+        public boolean cancelWithKey(int processId, int key) {
+            return tell(processId, session -> session.cancel(key));
+        }
+
+        @Override
         public boolean end(int processId) {
             return tell(processId, SqlSession::disconnect);
         }
@@ -264,6 +269,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             slots.release();
             throw refused;
         }
+    }
+
+    @Override
+    public void forwardCancel(int processId, int key) {
+        services.sessions().cancelWithKey(processId, key);
     }
 
     /// Stops keeping the lease; open sessions end with their connections.

@@ -14,6 +14,7 @@ public final class QuorateException extends RuntimeException {
     private final @Nullable String context;
     private final int position;
     private final ErrorObject object;
+    private @Nullable String routine;
 
     public QuorateException(ErrorCode code, String message) {
         this(code, message, null, null, null, 0, ErrorObject.NONE, null);
@@ -63,6 +64,17 @@ public final class QuorateException extends RuntimeException {
         return copy(detail, hint, context, position, newObject);
     }
 
+    /// Names the PostgreSQL routine that raises the same error, where drivers recognize the error by it.
+    public QuorateException withRoutine(String newRoutine) {
+        QuorateException copy = copy(detail, hint, context, position, object);
+        copy.routine = newRoutine;
+        return copy;
+    }
+
+    public @Nullable String routine() {
+        return routine;
+    }
+
     public ErrorCode code() {
         return code;
     }
@@ -109,6 +121,7 @@ public final class QuorateException extends RuntimeException {
                         newPosition,
                         newObject,
                         getCause());
+        copy.routine = routine;
         copy.setStackTrace(getStackTrace());
         return copy;
     }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.nio.ByteBuffer;
@@ -115,15 +116,14 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         int major = code >>> 16;
         if (major != 3) {
             // What speaks HTTP or an older protocol gets no further.
-            breakOff(
-                    major > 3 && major < 100
-                            ? "unsupported frontend protocol "
-                                    + major
-                                    + "."
-                                    + (code & 0xffff)
-                                    + ": server supports 3.0 to 3.0"
-                            : null,
-                    out);
+            broken = true;
+            String error =
+                    "unsupported frontend protocol %d.%d: server supports 3.0 to 3.0"
+                            .formatted(major, code & 0xffff);
+            out.add(
+                    new FrontendMessage.Broken(
+                            major > 3 && major < 100 ? error : null,
+                            ErrorCode.FEATURE_NOT_SUPPORTED));
             return;
         }
         MessageReader reader = new MessageReader(body);
@@ -144,7 +144,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         if (in.readableBytes() < 5) {
             return;
         }
-        char type = (char) in.getByte(in.readerIndex());
+        char type = (char) in.getUnsignedByte(in.readerIndex());
         if ("QPBDECSHXFdcf".indexOf(type) < 0) {
             breakOff("invalid frontend message type " + (int) type, out);
             return;
@@ -210,12 +210,12 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
     }
 
     private static FrontendMessage malformed(char type, String error, String sqlState) {
-        return new FrontendMessage.Malformed(error, sqlState, type == 'Q' || type == 'F');
+        return new FrontendMessage.Malformed(error, sqlState, type);
     }
 
     private void breakOff(@Nullable String error, List<Object> out) {
         broken = true;
-        out.add(new FrontendMessage.Broken(error));
+        out.add(new FrontendMessage.Broken(error, ErrorCode.PROTOCOL_VIOLATION));
     }
 
     private static ByteSlice read(ByteBuf in, int count) {

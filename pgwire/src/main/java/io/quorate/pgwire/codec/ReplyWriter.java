@@ -164,6 +164,7 @@ public final class ReplyWriter {
         field('c', error.object().column());
         field('d', error.object().dataType());
         field('n', error.object().constraint());
+        field('R', error.routine());
         out.putByte(0);
         end(start);
     }

@@ -1,6 +1,7 @@
 package io.quorate.pgwire.message;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +62,15 @@ public sealed interface FrontendMessage {
 
     /// Not a message: bytes that break the protocol. The connection ends with this error; without one
     /// it ends in silence, as PostgreSQL ends it for what cannot be one of its clients.
-    record Broken(@Nullable String error) implements FrontendMessage {}
+    record Broken(@Nullable String error, ErrorCode code) implements FrontendMessage {}
 
     /// Not a message: one that is well framed but wrong inside; an ordinary error.
     ///
-    /// @param complete whether its sender waits for the answer, without a Sync
-    record Malformed(String error, String sqlState, boolean complete) implements FrontendMessage {}
+    /// @param type the letter of the message
+    record Malformed(String error, String sqlState, char type) implements FrontendMessage {
+        /// Whether its sender waits for ReadyForQuery without sending another Sync.
+        public boolean complete() {
+            return type == 'Q' || type == 'F' || type == 'S';
+        }
+    }
 }

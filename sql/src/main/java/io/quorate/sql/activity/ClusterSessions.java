@@ -24,6 +24,9 @@ public final class ClusterSessions {
         /// Cancels what a session runs; false where there is no such session.
         boolean cancel(int processId);
 
+        /// As [#cancel], but only if the key is that of the session's client.
+        boolean cancelWithKey(int processId, int key);
+
         /// Ends a session and its connection; false where there is no such session.
         boolean end(int processId);
     }
@@ -41,6 +44,11 @@ public final class ClusterSessions {
                                             new SessionWire.Reply(true, own.all());
                                     case SessionWire.Request.Cancel(int processId) ->
                                             new SessionWire.Reply(own.cancel(processId), List.of());
+                                    case SessionWire.Request.CancelWithKey(
+                                                    int processId,
+                                                    int key) ->
+                                            new SessionWire.Reply(
+                                                    own.cancelWithKey(processId, key), List.of());
                                     case SessionWire.Request.End(int processId) ->
                                             new SessionWire.Reply(own.end(processId), List.of());
                                 });
@@ -68,6 +76,11 @@ public final class ClusterSessions {
     /// As [Own#cancel]. Throws CONNECTION_FAILURE where the session's node does not answer.
     public boolean cancel(int processId) {
         return tell(processId, new SessionWire.Request.Cancel(processId));
+    }
+
+    /// As [Own#cancelWithKey]. Throws CONNECTION_FAILURE where the session's node does not answer.
+    public void cancelWithKey(int processId, int key) {
+        tell(processId, new SessionWire.Request.CancelWithKey(processId, key));
     }
 
     /// As [Own#end]. Throws CONNECTION_FAILURE where the session's node does not answer.

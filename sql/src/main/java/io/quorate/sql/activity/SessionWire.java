@@ -18,6 +18,7 @@ final class SessionWire {
     private static final int LIST_ALL = 1;
     private static final int CANCEL = 2;
     private static final int END = 3;
+    private static final int CANCEL_WITH_KEY = 4;
 
     private SessionWire() {}
 
@@ -25,6 +26,8 @@ final class SessionWire {
         record ListAll() implements Request {}
 
         record Cancel(int processId) implements Request {}
+
+        record CancelWithKey(int processId, int key) implements Request {}
 
         record End(int processId) implements Request {}
     }
@@ -47,6 +50,11 @@ final class SessionWire {
                     out.putByte(CANCEL);
                     out.putInt(processId);
                 }
+                case Request.CancelWithKey(int processId, int key) -> {
+                    out.putByte(CANCEL_WITH_KEY);
+                    out.putInt(processId);
+                    out.putInt(key);
+                }
                 case Request.End(int processId) -> {
                     out.putByte(END);
                     out.putInt(processId);
@@ -61,6 +69,7 @@ final class SessionWire {
             return switch (kind) {
                 case LIST_ALL -> new Request.ListAll();
                 case CANCEL -> new Request.Cancel(in.getInt());
+                case CANCEL_WITH_KEY -> new Request.CancelWithKey(in.getInt(), in.getInt());
                 case END -> new Request.End(in.getInt());
                 default -> throw new CorruptBytes("a question about sessions of kind " + kind);
             };

@@ -20,6 +20,11 @@ public interface Client {
     /// Where it calls from; null where that is no address of the internet.
     @Nullable InetSocketAddress address();
 
+    /// Whether this is the secret that it was given for cancel requests. From any thread.
+    default boolean hasCancelKey(int key) {
+        return false;
+    }
+
     /// Ends its connection, and with it the session: it gets ADMIN_SHUTDOWN. From any thread; does not
     /// wait for the end.
     void disconnect();

@@ -12,6 +12,16 @@ public interface Portal extends AutoCloseable {
     /// Runs it, or goes on where it was suspended, giving up to `rowsMax` rows to `sink` (0: all).
     Outcome execute(int rowsMax, RowSink sink);
 
+    /// Whether it is COPY FROM STDIN, during which the protocol ignores Sync.
+    default boolean readsFromClient() {
+        return false;
+    }
+
+    /// False once a named portal was closed, also by SQL or by the end of its transaction.
+    default boolean isOpen() {
+        return true;
+    }
+
     @Override
     void close();
 

@@ -44,6 +44,29 @@ public interface Session extends AutoCloseable {
     /// binary form; null values are SQL's NULL.
     Portal bind(Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary);
 
+    /// Makes a portal that shares its namespace with cursors and is closed when its transaction ends.
+    /// Other statements may run while it is suspended. DUPLICATE_CURSOR where the name is taken.
+    default Portal bind(
+            String name, Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
+        return bind(prepared, values, binary);
+    }
+
+    /// The open portal or cursor of that name; null where there is none.
+    default @Nullable Portal portal(String name) {
+        return null;
+    }
+
+    /// The statement with the columns that it would return now. Throws FEATURE_NOT_SUPPORTED if a schema
+    /// change has changed those of a query.
+    default Prepared revalidate(Prepared prepared) {
+        return prepared;
+    }
+
+    /// How long the client may stay idle in the current transaction status; 0 for no limit.
+    default long idleTimeoutMillis() {
+        return 0;
+    }
+
     /// Says that the statement executed next is the last before [#sync]: outside BEGIN it may then
     /// commit as part of its execution, and be run again on a conflict.
     void expectSync();

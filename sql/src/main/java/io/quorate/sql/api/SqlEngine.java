@@ -10,6 +10,10 @@ public interface SqlEngine {
     /// UNDEFINED_OBJECT for an unknown setting.
     Session open(String user, String database, Map<String, String> settings, Client client);
 
+    /// Forwards a cancel request to the node that has the session, which checks [Client#hasCancelKey].
+    /// Throws CONNECTION_FAILURE if that node does not answer. An engine without peers does nothing.
+    default void forwardCancel(int processId, int key) {}
+
     /// A session for this process itself.
     default Session open(String user, String database, Map<String, String> settings) {
         return open(user, database, settings, Client.LOCAL);

@@ -63,7 +63,7 @@ public final class PureContext implements CallContext {
     }
 
     @Override
-    public void changeSetting(String name, String value, boolean local) {
+    public void changeSetting(String name, @Nullable String value, boolean local) {
         throw noSession();
     }
 

@@ -31,7 +31,8 @@ public interface CallContext {
     @Nullable String setting(String name);
 
     /// @param local until the end of the transaction only
-    void changeSetting(String name, String value, boolean local);
+    /// A null value resets the setting.
+    void changeSetting(String name, @Nullable String value, boolean local);
 
     String currentDatabase();
 

@@ -111,7 +111,7 @@ final class SystemFunctions {
                                 ErrorCode.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
                     }
                     String name = textAt(a, 0).toLowerCase(Locale.ROOT);
-                    String value = a[1] == null ? "" : textAt(a, 1);
+                    String value = a[1] == null ? null : textAt(a, 1);
                     c.changeSetting(name, value, a[2] != null && booleanAt(a, 2));
                     return c.setting(name);
                 });

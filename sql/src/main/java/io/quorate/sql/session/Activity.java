@@ -78,8 +78,8 @@ final class Activity {
                         application);
     }
 
-    void disconnect() {
-        client.disconnect();
+    Client client() {
+        return client;
     }
 
     /// For any thread.

@@ -144,7 +144,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     }
 
     @Override
-    public void changeSetting(String name, String value, boolean local) {
+    public void changeSetting(String name, @Nullable String value, boolean local) {
         settings.set(name, value, local, Settings.Phase.AFTER_FIRST_QUERY);
     }
 
@@ -244,6 +244,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public long nextSequenceValue(long sequenceOid) {
+        requireWritable("nextval()", sequenceOid);
         long value = services.sequences().next(sequence(sequenceOid));
         drawn.put(sequenceOid, value);
         lastDrawn = sequenceOid;
@@ -265,6 +266,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public void setSequenceValue(long sequenceOid, long value, boolean called) {
+        requireWritable("setval()", sequenceOid);
         services.sequences().set(sequence(sequenceOid), value, called);
         if (called) {
             drawn.put(sequenceOid, value);
@@ -296,6 +298,14 @@ final class CallEnvironment implements CallContext, CatalogLookup {
             case ABORTED -> "aborted";
             case IN_PROGRESS -> "in progress";
         };
+    }
+
+    private void requireWritable(String function, long sequenceOid) {
+        if (transactions.isReadOnly() && !Schema.isTemporary(sequence(sequenceOid).schema())) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot execute " + function + " in a read-only transaction");
+        }
     }
 
     private SequenceDescriptor sequence(long oid) {

@@ -6,9 +6,12 @@ import io.quorate.sql.api.Portal;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement;
-import io.quorate.sql.session.Cursors.Cursor;
+import io.quorate.sql.session.portal.DeclaredCursor;
+import io.quorate.sql.session.portal.NamedPortal;
 import io.quorate.sql.spill.HeldRows;
 import io.quorate.sql.spill.Workspace;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +27,10 @@ final class CursorStatements {
         this.cursors = cursors;
     }
 
-    String declare(UtilityStatement.DeclareCursor declare) {
+    String declare(
+            UtilityStatement.DeclareCursor declare,
+            List<SqlType> types,
+            @Nullable Object[] values) {
         refuseUnsupported(declare);
         String name = declare.name().text();
         if (!declare.hold() && !session.isInBlock()) {
@@ -33,21 +39,18 @@ final class CursorStatements {
                     "DECLARE CURSOR can only be used in transaction blocks");
         }
         cursors.requireFree(name);
-        StatementHandle statement = session.prepare(name, declare.query(), List.of());
+        StatementHandle statement = session.prepare(name, declare.query(), new ArrayList<>(types));
         Workspace workspace = session.workspaces().open();
         HeldRows rows = workspace.holdRows();
-        try (Portal portal = session.portal(statement, new Object[0])) {
+        try (Portal portal = session.portal(statement, values)) {
             portal.execute(0, rows::add);
         } catch (RuntimeException | Error broken) {
             session.workspaces().close(workspace);
             throw broken;
         }
-        cursors.declare(
-                name,
-                statement,
-                rows,
-                workspace,
-                Boolean.FALSE.equals(declare.scroll()),
+        boolean scrollable = !Boolean.FALSE.equals(declare.scroll());
+        cursors.add(
+                new DeclaredCursor(cursors, name, statement, rows, workspace, scrollable),
                 declare.hold(),
                 transactions.savepointCount());
         return "DECLARE CURSOR";
@@ -84,16 +87,13 @@ final class CursorStatements {
     }
 
     UtilityResult fetch(UtilityStatement.Fetch fetch) {
-        Cursor cursor = cursors.require(fetch.cursor().text());
-        List<@Nullable Object[]> rows = cursor.fetch(fetch.direction(), fetch.count());
-        return fetch.move()
-                ? new UtilityResult.Done("MOVE " + rows.size())
-                : new UtilityResult.Rows(rows, "FETCH " + rows.size());
+        return new UtilityResult.Delegated(cursors.require(fetch.cursor().text()).fetch(fetch));
     }
 
-    /// What FETCH returns; null for MOVE.
+    /// What FETCH returns; null for MOVE, and while there is no such cursor.
     @Nullable StatementHandle statementOf(UtilityStatement.Fetch fetch) {
-        return fetch.move() ? null : cursors.require(fetch.cursor().text()).statement();
+        NamedPortal cursor = cursors.find(fetch.cursor().text());
+        return fetch.move() || cursor == null ? null : (StatementHandle) cursor.statement();
     }
 
     String close(UtilityStatement.CloseCursor close) {
@@ -102,7 +102,7 @@ final class CursorStatements {
             cursors.closeAll();
             return "CLOSE CURSOR ALL";
         }
-        cursors.close(name.text());
+        cursors.require(name.text()).close();
         return "CLOSE CURSOR";
     }
 }

@@ -2,42 +2,51 @@ package io.quorate.sql.session;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.Prepared;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
-import io.quorate.sql.spill.HeldRows;
+import io.quorate.sql.session.portal.BoundPortal;
+import io.quorate.sql.session.portal.NamedPortal;
+import io.quorate.sql.session.portal.PortalOwner;
 import io.quorate.sql.spill.Workspace;
-import java.util.ArrayList;
+import io.quorate.txn.api.Isolation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The cursors of a session by name. A cursor's query runs whole when it is declared, on the snapshot
-/// of that moment; its rows are held as those of a sort are, in memory or on disk.
-final class Cursors {
-    private final Workspaces workspaces;
-    private final Map<String, Cursor> open = new TreeMap<>();
+/// A session's cursors and protocol portals by name. Each ends with its transaction, or with a rollback
+/// to an earlier savepoint; a cursor WITH HOLD survives a commit.
+final class Cursors implements PortalOwner {
+    private final SqlSession session;
+    private final Map<String, Entry> open = new TreeMap<>();
 
-    Cursors(Workspaces workspaces) {
-        this.workspaces = workspaces;
+    private enum Lifetime {
+        TRANSACTION,
+        SESSION_IF_COMMITTED,
+        SESSION
     }
 
-    /// @param statement tells of the columns
-    /// @param workspace of the rows; closed with the cursor
-    /// @param forwardOnly of NO SCROLL
-    /// @param hold whether it outlives its transaction
-    /// @param savepoints how many there were when it was declared
-    Cursor declare(
-            String name,
-            StatementHandle statement,
-            HeldRows rows,
-            Workspace workspace,
-            boolean forwardOnly,
-            boolean hold,
-            int savepoints) {
-        Cursor cursor = new Cursor(statement, rows, workspace, forwardOnly, hold, savepoints);
-        open.put(name, cursor);
-        return cursor;
+    /// @param savepoints how many savepoints enclose the portal
+    private record Entry(NamedPortal portal, Lifetime lifetime, int savepoints) {}
+
+    Cursors(SqlSession session) {
+        this.session = session;
+    }
+
+    /// @param hold whether the portal outlives a commit
+    /// @param savepoints how many exist now
+    void add(NamedPortal portal, boolean hold, int savepoints) {
+        requireFree(portal.name());
+        open.put(
+                portal.name(),
+                new Entry(
+                        portal,
+                        hold ? Lifetime.SESSION_IF_COMMITTED : Lifetime.TRANSACTION,
+                        savepoints));
     }
 
     /// 42P03 where the name is taken.
@@ -48,140 +57,110 @@ final class Cursors {
         }
     }
 
+    @Nullable NamedPortal find(String name) {
+        Entry entry = open.get(name);
+        return entry == null ? null : entry.portal();
+    }
+
     /// 34000 where there is none.
-    Cursor require(String name) {
-        Cursor cursor = open.get(name);
-        if (cursor == null) {
+    NamedPortal require(String name) {
+        NamedPortal portal = find(name);
+        if (portal == null) {
             throw new QuorateException(
                     ErrorCode.INVALID_CURSOR_NAME, "cursor \"" + name + "\" does not exist");
         }
-        return cursor;
-    }
-
-    void close(String name) {
-        Cursor cursor = require(name);
-        closeIf(cursor::equals);
+        return portal;
     }
 
     void closeAll() {
         closeIf(_ -> true);
     }
 
-    private void closeIf(Predicate<Cursor> condition) {
-        open.values()
-                .removeIf(cursor -> {
-                    boolean ends = condition.test(cursor);
-                    if (ends) {
-                        workspaces.close(cursor.workspace);
-                    }
-                    return ends;
-                });
-    }
-
-    /// The transaction is over: only what was declared WITH HOLD stays, and only after a commit.
     void endTransaction(boolean committed) {
-        closeIf(cursor -> !cursor.isHeld && (!cursor.hold || !committed));
-        open.values().forEach(cursor -> cursor.isHeld = true);
+        closeIf(entry ->
+                committed
+                        ? entry.lifetime() == Lifetime.TRANSACTION
+                        : entry.lifetime() != Lifetime.SESSION);
+        open.replaceAll((_, entry) -> new Entry(entry.portal(), Lifetime.SESSION, 0));
     }
 
     /// RELEASE: what was opened under the released savepoints now belongs to the enclosing one.
     void release(int savepointsLeft) {
-        open.values()
-                .forEach(cursor -> cursor.savepoints = Math.min(cursor.savepoints, savepointsLeft));
+        open.replaceAll((_, entry) ->
+                new Entry(
+                        entry.portal(),
+                        entry.lifetime(),
+                        Math.min(entry.savepoints(), savepointsLeft)));
     }
 
-    /// Back at a savepoint that so many others were before: what was declared since is gone.
+    /// ROLLBACK TO the savepoint that has this many before it.
     void rollbackTo(int savepointsBefore) {
-        closeIf(cursor -> !cursor.isHeld && cursor.savepoints > savepointsBefore);
+        closeIf(entry -> entry.savepoints() > savepointsBefore);
     }
 
-    /// Rows and a place among them: 0 before the first, the number of rows plus one after the last.
-    static final class Cursor {
-        private final StatementHandle statement;
-        private final HeldRows rows;
-        private final Workspace workspace;
-        private final boolean forwardOnly;
-        private final boolean hold;
-        private int savepoints;
-        private long place;
-        private boolean isHeld;
+    @Override
+    public void requireUsable(Prepared statement) {
+        session.requireUsable((StatementHandle) statement);
+    }
 
-        private Cursor(
-                StatementHandle statement,
-                HeldRows rows,
-                Workspace workspace,
-                boolean forwardOnly,
-                boolean hold,
-                int savepoints) {
-            this.statement = statement;
-            this.rows = rows;
-            this.workspace = workspace;
-            this.forwardOnly = forwardOnly;
-            this.hold = hold;
-            this.savepoints = savepoints;
+    /// A suspended portal reads through the transaction, so it would see the snapshot and the writes of
+    /// a later statement. It is materialized before such a statement starts.
+    @Override
+    public void starting(Prepared statement) {
+        if (open.size() <= 1) {
+            return;
         }
-
-        StatementHandle statement() {
-            return statement;
-        }
-
-        /// The rows that FETCH gives, and MOVE passes.
-        List<@Nullable Object[]> fetch(Fetch.Direction direction, long count) {
-            return switch (direction) {
-                case FORWARD -> count < 0 ? backward(-count) : forward(count);
-                case BACKWARD -> count < 0 ? forward(-count) : backward(count);
-                case ABSOLUTE -> at(count < 0 ? rows.size() + 1 + count : count);
-                case RELATIVE -> at(place + count);
-            };
-        }
-
-        private List<@Nullable Object[]> forward(long count) {
-            if (count == 0) {
-                return at(place);
+        boolean keepsView = keepsView((StatementHandle) statement);
+        for (Entry entry : List.copyOf(open.values())) {
+            // A suspended FETCH also depends on its cursor's position.
+            if (entry.portal() instanceof BoundPortal bound
+                    && (!keepsView
+                            || utilityOf((StatementHandle) bound.statement()) instanceof Fetch)) {
+                bound.materialize();
             }
-            List<@Nullable Object[]> found = new ArrayList<>();
-            while (found.size() < count && place <= rows.size()) {
-                place++;
-                if (place <= rows.size()) {
-                    found.add(rows.get(place - 1));
+        }
+    }
+
+    @Override
+    public void closed(String name) {
+        open.remove(name);
+    }
+
+    @Override
+    public Workspace openWorkspace() {
+        return session.workspaces().open();
+    }
+
+    @Override
+    public void closeWorkspace(@Nullable Workspace workspace) {
+        session.workspaces().close(workspace);
+    }
+
+    /// Whether the portals that survive the statement still read the same data after it.
+    private boolean keepsView(StatementHandle handle) {
+        if (handle.hasPlan()) {
+            return !handle.writes()
+                    && session.settings().forStatements().isolation() == Isolation.REPEATABLE_READ;
+        }
+        Statement utility = utilityOf(handle);
+        return utility == null
+                || Utilities.endsFailure(utility)
+                || utility instanceof Fetch
+                || utility instanceof UtilityStatement.CloseCursor
+                || utility instanceof UtilityStatement.Deallocate
+                || utility instanceof SessionStatement.Show;
+    }
+
+    private static @Nullable Statement utilityOf(StatementHandle handle) {
+        return handle.hasPlan() || handle.isEmpty() ? null : handle.statement();
+    }
+
+    private void closeIf(Predicate<Entry> condition) {
+        if (!open.isEmpty()) {
+            for (Entry entry : List.copyOf(open.values())) {
+                if (condition.test(entry)) {
+                    entry.portal().close();
                 }
-            }
-            return found;
-        }
-
-        private List<@Nullable Object[]> backward(long count) {
-            if (count == 0) {
-                return at(place);
-            }
-            refuseBackward();
-            List<@Nullable Object[]> found = new ArrayList<>();
-            while (found.size() < count && place > 0) {
-                place--;
-                if (place > 0) {
-                    found.add(rows.get(place - 1));
-                }
-            }
-            return found;
-        }
-
-        private List<@Nullable Object[]> at(long wanted) {
-            if (wanted < place) {
-                refuseBackward();
-            }
-            place = Math.max(0, Math.min(wanted, rows.size() + 1L));
-            List<@Nullable Object[]> found = new ArrayList<>();
-            if (place > 0 && place <= rows.size()) {
-                found.add(rows.get(place - 1));
-            }
-            return found;
-        }
-
-        private void refuseBackward() {
-            if (forwardOnly) {
-                throw new QuorateException(
-                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                                "cursor can only scan forward")
-                        .withHint("Declare it with SCROLL option to enable backward scan.");
             }
         }
     }

@@ -112,14 +112,18 @@ final class Explanations {
         return Options.of(explain.options()).json() ? SqlType.JSON : SqlType.TEXT;
     }
 
-    UtilityResult run(UtilityStatement.Explain explain) {
+    UtilityResult run(
+            UtilityStatement.Explain explain, List<SqlType> types, @Nullable Object[] parameters) {
         Options options = Options.of(explain.options());
         long start = clock.getAsLong();
-        StatementHandle handle = handle(explain, options);
+        StatementHandle handle =
+                types.isEmpty()
+                        ? handle(explain, options)
+                        : session.prepare("", explain.statement(), new ArrayList<>(types));
         @Nullable Object[] values =
                 explain.statement() instanceof UtilityStatement.Execute execute
                         ? prepared.valuesOf(execute, handle)
-                        : handle.literals();
+                        : types.isEmpty() ? handle.literals() : parameters;
         Meter meter = options.measures() ? new Meter(clock) : null;
         RowPortal portal = session.measured(handle, values, meter);
         PhysicalPlan plan = portal.plan();

@@ -77,7 +77,7 @@ final class PrepareStatements {
 
     /// What EXECUTE returns; null for no rows.
     @Nullable List<OutputColumn> columnsOf(UtilityStatement.Execute execute) {
-        return columnsOf(statementOf(execute));
+        return columnsOf((StatementHandle) session.revalidate(statementOf(execute)));
     }
 
     static @Nullable List<OutputColumn> columnsOf(StatementHandle handle) {

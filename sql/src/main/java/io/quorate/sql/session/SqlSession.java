@@ -24,10 +24,13 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.plan.Planner;
 import io.quorate.sql.plan.StageChoice;
+import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.setting.DerivedSettings;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeBinary;
@@ -59,6 +62,7 @@ public final class SqlSession implements Session {
     private final Utilities utilities;
     private final KnownPlans known;
     private final NamedStatements named = new NamedStatements();
+    private final Cursors cursors = new Cursors(this);
     private final Activity activity;
     private final Cancels cancels;
     private final List<Notice> notices = new ArrayList<>();
@@ -84,7 +88,7 @@ public final class SqlSession implements Session {
         activity = new Activity(services.env().clock(), client, applicationName());
         derived = new DerivedSettings(settings, services.catalogFunctions()::names, user);
         workspaces = new Workspaces(services, settings);
-        Cursors cursors = new Cursors(workspaces);
+
         transactions =
                 new TransactionState(
                         services.transactions(),
@@ -113,7 +117,14 @@ public final class SqlSession implements Session {
 
     /// Ends its client's connection. From any thread.
     public void disconnect() {
-        activity.disconnect();
+        activity.client().disconnect();
+    }
+
+    /// Cancels the running statement if the key is its client's. From any thread.
+    public void cancel(int key) {
+        if (activity.client().hasCancelKey(key)) {
+            cancel();
+        }
     }
 
     private String applicationName() {
@@ -171,8 +182,13 @@ public final class SqlSession implements Session {
                     ErrorCode.SYNTAX_ERROR,
                     "cannot insert multiple commands into a prepared statement");
         }
-        return prepareSent(
-                sql, TableCopies.withoutInto(script.getFirst().statement()), parameterTypes);
+        Statement statement = TableCopies.withoutInto(script.getFirst().statement());
+        StatementHandle prepared = prepareSent(sql, statement, parameterTypes);
+        Statement inner = Utilities.innerStatement(statement);
+        if (inner != null && sql.contains("$")) {
+            prepared.inheritParameters(prepare(sql, inner, typesOf(parameterTypes)));
+        }
+        return prepared;
     }
 
     @Override
@@ -252,9 +268,7 @@ public final class SqlSession implements Session {
     @Override
     public Portal bind(Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
         StatementHandle handle = (StatementHandle) prepared;
-        if (handle.hasPlan() || (!handle.isEmpty() && !Utilities.endsFailure(handle.statement()))) {
-            transactions.requireUsable();
-        }
+        requireUsable(handle);
         if (handle.parameters().isEmpty()) {
             return portal(handle, handle.literals());
         }
@@ -265,6 +279,44 @@ public final class SqlSession implements Session {
         return portal(handle, parameters);
     }
 
+    @Override
+    public Portal bind(
+            String name, Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
+        Prepared current = revalidate(prepared);
+        BoundPortal portal = new BoundPortal(cursors, name, current, bind(current, values, binary));
+        cursors.add(portal, false, transactions.savepointCount());
+        return portal;
+    }
+
+    @Override
+    public @Nullable Portal portal(String name) {
+        return cursors.find(name);
+    }
+
+    @Override
+    public Prepared revalidate(Prepared prepared) {
+        StatementHandle handle = (StatementHandle) prepared;
+        if (handle.isEmpty() || transactions.status() == TransactionStatus.FAILED) {
+            return handle;
+        }
+        if (handle.hasPlan()) {
+            planOf(handle, transactions.schema());
+            return handle;
+        }
+        // These take their columns from whatever has the name now.
+        Statement statement = handle.statement();
+        return statement instanceof UtilityStatement.Fetch
+                        || statement instanceof UtilityStatement.Execute
+                ? prepare(handle.text(), statement, List.of())
+                : handle;
+    }
+
+    void requireUsable(StatementHandle handle) {
+        if (handle.hasPlan() || (!handle.isEmpty() && !Utilities.endsFailure(handle.statement()))) {
+            transactions.requireUsable();
+        }
+    }
+
     /// A portal over decoded parameters.
     Portal portal(StatementHandle handle, @Nullable Object[] parameters) {
         if (handle.isEmpty()) {
@@ -272,7 +324,7 @@ public final class SqlSession implements Session {
         }
         return handle.hasPlan()
                 ? new RowPortal(this, services, transactions, calls, handle, parameters, null)
-                : new UtilityPortal(this, utilities, handle);
+                : new UtilityPortal(this, utilities, handle, parameters);
     }
 
     /// A portal over a statement with a plan.
@@ -315,6 +367,14 @@ public final class SqlSession implements Session {
     @Override
     public TransactionStatus transactionStatus() {
         return transactions.status();
+    }
+
+    @Override
+    public long idleTimeoutMillis() {
+        StatementSettings current = settings.forStatements();
+        return transactions.isExplicit()
+                ? current.idleTransactionMillis()
+                : current.idleSessionMillis();
     }
 
     @Override
@@ -459,7 +519,9 @@ public final class SqlSession implements Session {
         PhysicalPlan plan = plan(handle.statement(), schema, declaredOf(handle));
         if (!handle.hasColumns(plan.columns())) {
             throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cached plan must not change result type")
+                    .withRoutine("RevalidateCachedQuery");
         }
         handle.planned(plan, schema, searchPath());
         return plan;
@@ -564,6 +626,14 @@ public final class SqlSession implements Session {
             return null;
         }
         if (isBinary) {
+            if (value.length() < type.lengthBytes()
+                    && type.lengthBytes() <= Long.BYTES
+                    && type.lengthBytes() > 1
+                    && type.kind() != TypeKind.ENUM) {
+                throw new QuorateException(
+                                ErrorCode.PROTOCOL_VIOLATION, "insufficient data left in message")
+                        .withDetail("It is in parameter $" + number + ".");
+            }
             return decodeBinary(type, value);
         }
         String text = value.toUtf8();
@@ -573,6 +643,8 @@ public final class SqlSession implements Session {
                             "invalid byte sequence for encoding \"UTF8\": 0x00")
                     .withDetail("It is in parameter $" + number + ".");
         }
-        return TypeText.decode(type, text, format());
+        // Lenient decoding leaves U+FFFD in place of invalid bytes; strict decoding refuses them.
+        return TypeText.decode(
+                type, text.indexOf(0xfffd) < 0 ? text : TypeBinary.utf8(value), format());
     }
 }

@@ -163,6 +163,16 @@ final class StatementHandle implements Prepared, ScriptStatement {
         return other == plan;
     }
 
+    /// For DECLARE and EXPLAIN, whose parameters are those of the statement inside them.
+    void inheritParameters(StatementHandle inner) {
+        parameterTypes = inner.parameterTypes;
+        parameterOids = null;
+    }
+
+    boolean writes() {
+        return plan != null && plan.writes();
+    }
+
     boolean hasPlan() {
         return plan != null;
     }

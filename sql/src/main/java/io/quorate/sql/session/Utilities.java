@@ -80,10 +80,27 @@ final class Utilities {
         };
     }
 
-    /// @param text what was sent
-    UtilityResult run(Statement statement, String text) {
+    /// The statement inside DECLARE or EXPLAIN, which may have parameters; otherwise null.
+    static @Nullable Statement innerStatement(Statement statement) {
+        return switch (statement) {
+            case UtilityStatement.DeclareCursor declare -> declare.query();
+            case UtilityStatement.Explain explain -> explain.statement();
+            default -> null;
+        };
+    }
+
+    UtilityResult run(StatementHandle handle, @Nullable Object[] values) {
+        Statement statement = handle.statement();
         if (!endsFailure(statement)) {
             transactions.requireUsable();
+        }
+        if (transactions.isReadOnly()
+                && (statement instanceof TableStatement
+                        || statement instanceof ObjectStatement
+                        || statement instanceof RoleStatement)) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot change the schema in a read-only transaction");
         }
         return switch (statement) {
             case TransactionStatement transaction -> done(transaction(transaction));
@@ -91,22 +108,24 @@ final class Utilities {
             case SessionStatement.Show show -> settings.show(show.name());
             case SessionStatement.Reset reset -> done(settings.reset(reset.name()));
             case SessionStatement.Discard discard -> done(discard(discard));
-            case SessionStatement.Listen _,
-                    SessionStatement.Notify _,
-                    SessionStatement.Unlisten _ ->
+            // Pools send it to reset a session, which never listens to anything.
+            case SessionStatement.Unlisten _ -> done("UNLISTEN");
+            case SessionStatement.Listen _, SessionStatement.Notify _ ->
                     throw unsupported("LISTEN and NOTIFY", statement.position());
             case SessionStatement.Lock lock -> throw unsupported("LOCK TABLE", lock.position());
             case TableStatement table -> done(schemaStatements.run(table));
             case ObjectStatement object -> done(schemaStatements.run(object));
             case RoleStatement role -> done(schemaStatements.run(role));
             case UtilityStatement.Copy copy -> copies.run(copy);
-            case UtilityStatement.Explain explain -> explanations.run(explain);
-            case UtilityStatement.Prepare prepare -> done(prepared.prepare(prepare, text));
+            case UtilityStatement.Explain explain ->
+                    explanations.run(explain, handle.parameters(), values);
+            case UtilityStatement.Prepare prepare -> done(prepared.prepare(prepare, handle.text()));
             case UtilityStatement.Execute execute -> prepared.execute(execute);
             case UtilityStatement.Deallocate deallocate -> done(prepared.deallocate(deallocate));
             case UtilityStatement.Vacuum vacuum -> done(vacuum(vacuum));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
-            case UtilityStatement.DeclareCursor declare -> done(cursors.declare(declare));
+            case UtilityStatement.DeclareCursor declare ->
+                    done(cursors.declare(declare, handle.parameters(), values));
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Rebuild rebuild -> done(integrity.rebuild(rebuild));

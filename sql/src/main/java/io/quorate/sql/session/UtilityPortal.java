@@ -2,7 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
-import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.UtilityStatement;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +12,19 @@ final class UtilityPortal implements Portal {
     private final SqlSession session;
     private final Utilities utilities;
     private final StatementHandle handle;
+    private final @Nullable Object[] parameters;
     private @Nullable UtilityResult result;
     private @Nullable ArrayDeque<@Nullable Object[]> rows;
 
-    UtilityPortal(SqlSession session, Utilities utilities, StatementHandle handle) {
+    UtilityPortal(
+            SqlSession session,
+            Utilities utilities,
+            StatementHandle handle,
+            @Nullable Object[] parameters) {
         this.session = session;
         this.utilities = utilities;
         this.handle = handle;
+        this.parameters = parameters;
     }
 
     @Override
@@ -32,11 +38,16 @@ final class UtilityPortal implements Portal {
     }
 
     @Override
+    public boolean readsFromClient() {
+        return handle.statement() instanceof UtilityStatement.Copy copy && copy.from();
+    }
+
+    @Override
     public Outcome execute(int rowsMax, RowSink sink) {
         UtilityResult ran = result;
         if (ran == null) {
             session.beginRunning(handle.text());
-            ran = utilities.run(statement(), handle.text());
+            ran = utilities.run(handle, parameters);
             result = ran;
         }
         return switch (ran) {
@@ -65,13 +76,5 @@ final class UtilityPortal implements Portal {
             sink.row(left.remove());
         }
         return left.isEmpty() ? new Outcome.Complete(some.tag()) : new Outcome.Suspended();
-    }
-
-    private Statement statement() {
-        Statement statement = handle.statement();
-        if (statement == null) {
-            throw new IllegalStateException("a utility statement has a tree");
-        }
-        return statement;
     }
 }

@@ -12,7 +12,7 @@ sealed interface UtilityResult {
 
     record Rows(List<@Nullable Object[]> rows, String tag) implements UtilityResult {}
 
-    /// EXECUTE: the rows come from another portal.
+    /// EXECUTE and FETCH: the rows come from another portal.
     record Delegated(Portal portal) implements UtilityResult {}
 
     record CopyIn(CopyInSink sink) implements UtilityResult {}

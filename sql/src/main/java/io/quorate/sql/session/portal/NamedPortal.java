@@ -1,0 +1,67 @@
+package io.quorate.sql.session.portal;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Prepared;
+import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
+import java.util.List;
+
+/// A portal that its session finds by name until it is closed.
+public abstract sealed class NamedPortal implements Portal permits BoundPortal, DeclaredCursor {
+    final PortalOwner owner;
+    private final String name;
+    private final Prepared statement;
+    private boolean open = true;
+
+    NamedPortal(PortalOwner owner, String name, Prepared statement) {
+        this.owner = owner;
+        this.name = name;
+        this.statement = statement;
+    }
+
+    /// Starts a FETCH or MOVE. The position advances as the returned portal is executed.
+    public abstract Portal fetch(Fetch fetch);
+
+    /// Frees what the portal holds. Called once.
+    abstract void release();
+
+    public String name() {
+        return name;
+    }
+
+    public Prepared statement() {
+        return statement;
+    }
+
+    @Override
+    public List<ResultColumn> columns() {
+        return statement.columns();
+    }
+
+    @Override
+    public boolean returnsRows() {
+        return statement.returnsRows();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return open;
+    }
+
+    @Override
+    public void close() {
+        if (open) {
+            open = false;
+            owner.closed(name);
+            release();
+        }
+    }
+
+    static QuorateException forwardOnly() {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward")
+                .withHint("Declare it with SCROLL option to enable backward scan.");
+    }
+}

@@ -1,0 +1,20 @@
+package io.quorate.sql.session.portal;
+
+import io.quorate.sql.api.Prepared;
+import io.quorate.sql.spill.Workspace;
+import org.jspecify.annotations.Nullable;
+
+/// What a named portal needs from its session.
+public interface PortalOwner {
+    /// Throws IN_FAILED_SQL_TRANSACTION unless the statement may run or resume now.
+    void requireUsable(Prepared statement);
+
+    /// Called before a portal's first execution.
+    void starting(Prepared statement);
+
+    void closed(String name);
+
+    Workspace openWorkspace();
+
+    void closeWorkspace(@Nullable Workspace workspace);
+}
