@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Function;
@@ -43,7 +44,9 @@ public record SystemView(
             Supplier<List<Setting>> settings,
             Supplier<List<PreparedStatement>> prepared,
             Supplier<List<SessionActivity>> sessions,
-            long nowMicros) {}
+            long nowMicros,
+            Supplier<List<String>> searchPath,
+            Supplier<SessionFormat> format) {}
 
     /// A statement of the session, for `pg_prepared_statements`.
     ///

@@ -1,6 +1,7 @@
 package io.quorate.sql.session;
 
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.type.SessionFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 public interface CatalogFunctions {
     /// The answer of a function of that name, against one schema.
     @Nullable Object call(
-            String function, @Nullable Object[] arguments, Schema schema, List<String> searchPath);
+            String function,
+            @Nullable Object[] arguments,
+            Schema schema,
+            List<String> searchPath,
+            SessionFormat format);
 
     /// The names behind the `reg…` types in one schema.
     io.quorate.sql.type.ObjectNames names(Schema schema, List<String> searchPath);

@@ -425,7 +425,9 @@ public final class SqlSession implements Session {
                 settings::listed,
                 named::listed,
                 services.sessions()::all,
-                calls.transactionMicros());
+                calls.transactionMicros(),
+                this::searchPath,
+                this::format);
     }
 
     Settings settings() {

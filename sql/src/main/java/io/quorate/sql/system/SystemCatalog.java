@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.session.CatalogFunctions;
 import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -78,7 +79,8 @@ public final class SystemCatalog {
                     String function,
                     @Nullable Object[] arguments,
                     Schema schema,
-                    List<String> searchPath) {
+                    List<String> searchPath,
+                    SessionFormat format) {
                 return new Answers(namesIn(schema, searchPath)).call(function, arguments);
             }
 

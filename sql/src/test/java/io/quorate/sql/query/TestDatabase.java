@@ -129,7 +129,15 @@ final class TestDatabase {
                 new Object[0],
                 new TestCalls(),
                 new SystemView.SystemContext(
-                        schema(), "quorate", "quorate", List::of, List::of, List::of, 0),
+                        schema(),
+                        "quorate",
+                        "quorate",
+                        List::of,
+                        List::of,
+                        List::of,
+                        0,
+                        List::of,
+                        () -> SessionFormat.DEFAULT),
                 () -> hiddenRows++,
                 new Workspace(NodeMemory.ofHeap(1), files, 64 << 20),
                 null);

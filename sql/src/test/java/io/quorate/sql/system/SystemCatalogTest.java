@@ -147,7 +147,9 @@ class SystemCatalogTest {
                                         : word;
                     };
         }
-        return String.valueOf(catalog.functions().call(words[1], arguments, schema, SEARCH_PATH));
+        return String.valueOf(
+                catalog.functions()
+                        .call(words[1], arguments, schema, SEARCH_PATH, SessionFormat.DEFAULT));
     }
 
     private String name(String type, String of) {
@@ -173,7 +175,9 @@ class SystemCatalogTest {
                         () -> List.of(setting),
                         () -> List.of(),
                         () -> List.of(),
-                        0);
+                        0,
+                        () -> SEARCH_PATH,
+                        () -> SessionFormat.DEFAULT);
         List<@Nullable Object[]> rows = new ArrayList<>();
         view.rows().apply(context).forEach(rows::add);
         return rows;
