@@ -68,6 +68,10 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         } else {
             decodeOpening(in, out);
         }
+        if (broken) {
+            // Netty drops the connection if a message is emitted and no input was consumed.
+            in.skipBytes(in.readableBytes());
+        }
     }
 
     @Override
