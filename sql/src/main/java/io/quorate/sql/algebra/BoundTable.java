@@ -50,10 +50,16 @@ public record BoundTable(
     /// @param rows of `table`, with their keys, that refer to a row; its values in the referenced
     ///     columns come as [Expr.Correlated], in the order of the key's columns
     /// @param defaults of the referring columns, in their order
+    /// @param domainChecks for each referring column, over a row: fails if its domain refuses the value
     public record Dependent(
-            ForeignKeyDescriptor key, TableDescriptor table, Rel rows, List<Expr> defaults) {
+            ForeignKeyDescriptor key,
+            TableDescriptor table,
+            Rel rows,
+            List<Expr> defaults,
+            List<Expr> domainChecks) {
         public Dependent {
             defaults = List.copyOf(defaults);
+            domainChecks = List.copyOf(domainChecks);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.BoundStatement.MergeBranch;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -29,7 +30,7 @@ final class MergeBinder {
     BoundMerge bind(DataStatement.Merge merge) {
         refuseUnreachable(merge);
         Target changed = Targets.of(binding, queries, merge.table().name(), Target.Verb.UPDATE);
-        if (changed.named() != changed.table()) {
+        if (changed.named() instanceof ViewDescriptor) {
             throw Errors.error(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cannot execute MERGE on relation \"" + changed.named().name() + "\"",
@@ -42,7 +43,7 @@ final class MergeBinder {
         Scope base = commonTables.define(merge.with());
         FromBinder from = new FromBinder(binding, queries, false);
         FromBinder.Item source = from.leftOf(merge.source(), base);
-        FromBinder.Item target = from.withHidden(from.scan(table, merge.table().alias(), true));
+        FromBinder.Item target = changed.item(from, merge.table().alias(), true);
         refuseSameName(source, target.tables().getFirst().alias(), merge.source().position());
         Scope both = from.joined(JoinKind.INNER, source, target, Expr.Constant.TRUE).scope(base);
         Expr condition =
@@ -61,7 +62,7 @@ final class MergeBinder {
             if (!branch.matched()) {
                 refuseTarget(branch, target.tables().getFirst().alias());
             }
-            branches.add(branch(merge, branch, table, scope));
+            branches.add(branch(merge, branch, changed, scope));
         }
         return new BoundMerge(
                 commonTables.ofWholeChange(),
@@ -116,35 +117,28 @@ final class MergeBinder {
     }
 
     private MergeBranch branch(
-            DataStatement.Merge merge,
-            DataStatement.MergeWhen branch,
-            TableDescriptor table,
-            Scope scope) {
+            DataStatement.Merge merge, DataStatement.MergeWhen branch, Target target, Scope scope) {
         Expression condition = branch.condition();
         Expr bound =
                 condition == null
                         ? null
                         : new ExpressionBinder(binding, scope, Place.MERGE_WHEN)
                                 .bindCondition(condition, "WHEN");
-        return new MergeBranch(branch.matched(), bound, action(merge, branch, table, scope));
+        return new MergeBranch(branch.matched(), bound, action(merge, branch, target, scope));
     }
 
     private MergeAction action(
-            DataStatement.Merge merge,
-            DataStatement.MergeWhen branch,
-            TableDescriptor table,
-            Scope scope) {
+            DataStatement.Merge merge, DataStatement.MergeWhen branch, Target target, Scope scope) {
         return switch (branch.action()) {
             case DataStatement.MergeAction.Update update ->
                     new MergeAction.Update(
-                            new Assignments(binding, Target.of(table), scope)
-                                    .bind(update.assignments()));
+                            new Assignments(binding, target, scope).bind(update.assignments()));
             case DataStatement.MergeAction.Delete delete -> new MergeAction.Delete();
             case DataStatement.MergeAction.DoNothing nothing -> new MergeAction.Nothing();
             case DataStatement.MergeAction.Insert insert ->
                     new MergeAction.Insert(
                             new InsertBinder(binding, scope)
-                                    .row(asStatement(merge, insert), Target.of(table), scope));
+                                    .row(asStatement(merge, insert), target, scope));
         };
     }
 

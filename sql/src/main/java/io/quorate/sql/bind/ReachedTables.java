@@ -23,6 +23,7 @@ import java.util.Map;
 final class ReachedTables {
     private final Schema schema;
     private final TableExpressions tableExpressions;
+    private final Domains domains;
     private final OperatorBinder operators;
     private final Map<Long, BoundTable> reached = new LinkedHashMap<>();
     private final Deque<TableDescriptor> open = new ArrayDeque<>();
@@ -30,6 +31,7 @@ final class ReachedTables {
     private ReachedTables(Binding binding) {
         this.schema = binding.context().schema();
         this.tableExpressions = new TableExpressions(binding);
+        this.domains = new Domains(binding);
         this.operators = new OperatorBinder(binding, new Coercer(binding));
     }
 
@@ -78,6 +80,7 @@ final class ReachedTables {
     private BoundTable.Dependent dependent(TableDescriptor table, Reference reference) {
         ForeignKeyDescriptor key = reference.key();
         List<Expr> conditions = new ArrayList<>();
+        List<Expr> domainChecks = new ArrayList<>();
         List<Expr> defaults = new ArrayList<>();
         for (int i = 0; i < key.columnIds().size(); i++) {
             int position = reference.table().positionOf(key.columnIds().get(i));
@@ -90,6 +93,7 @@ final class ReachedTables {
                             new Expr.ColumnRef(position, column.type()),
                             new Expr.Correlated(i, referenced),
                             0));
+            domainChecks.add(domains.checked(new Expr.ColumnRef(position, column.type()), column));
             defaults.add(
                     setsDefaults(key)
                             ? tableExpressions.defaultOf(column)
@@ -99,7 +103,7 @@ final class ReachedTables {
                 new Rel.Filter(
                         new Rel.Scan(reference.table(), reference.table().name(), true),
                         Exprs.and(conditions));
-        return new BoundTable.Dependent(key, reference.table(), rows, defaults);
+        return new BoundTable.Dependent(key, reference.table(), rows, defaults, domainChecks);
     }
 
     private static boolean setsDefaults(ForeignKeyDescriptor key) {

@@ -41,13 +41,19 @@ final class ForeignKeys {
             DdlSession session) {
         QualifiedName name = written.table();
         String schemaName = ObjectNames.schemaOf(name);
-        boolean isItself =
-                itself.name().equals(name.last())
-                        && (schemaName == null || schemaName.equals(itself.schema()));
-        if (isItself) {
+        List<String> path = session.searchPath();
+        Relation found = schema.find(schemaName, name.last(), path);
+        // The table may not be in the schema yet. An unqualified name finds it unless another comes
+        // first.
+        int place = path.indexOf(itself.schema());
+        boolean isShadowed =
+                found != null
+                        && !Schema.isTemporary(itself.schema())
+                        && (place < 0 || path.indexOf(found.schema()) < place);
+        if (itself.name().equals(name.last())
+                && (schemaName == null ? !isShadowed : schemaName.equals(itself.schema()))) {
             return itself;
         }
-        Relation found = schema.find(schemaName, name.last(), session.searchPath());
         return switch (found) {
             case null ->
                     throw new QuorateException(
@@ -112,8 +118,24 @@ final class ForeignKeys {
                         action(written.onDelete().kind()),
                         settable(written, table, columnIds),
                         TableBuilder.deferral(written.deferral()));
+        refuseWritesToGenerated(key, table);
         checkTypes(key, table, referenced);
         return key;
+    }
+
+    private static void refuseWritesToGenerated(ForeignKeyDescriptor key, TableDescriptor table) {
+        boolean onUpdate = key.onUpdate() != Action.NO_ACTION && key.onUpdate() != Action.RESTRICT;
+        boolean onDelete =
+                key.onDelete() == Action.SET_NULL || key.onDelete() == Action.SET_DEFAULT;
+        if ((onUpdate || onDelete)
+                && key.columnIds().stream()
+                        .anyMatch(id -> table.columns().get(table.positionOf(id)).isGenerated())) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR,
+                    "invalid ON "
+                            + (onUpdate ? "UPDATE" : "DELETE")
+                            + " action for foreign key constraint containing generated column");
+        }
     }
 
     private static void refuseUnsupported(Constraint.ForeignKey written) {

@@ -14,6 +14,8 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.Datums;
+import io.quorate.sql.type.KeyEncoding;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeText;
 import io.quorate.txn.api.Transaction;
@@ -168,7 +170,8 @@ final class KeyDuties {
         }
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
             if (hasAll(oldRow, dependent.referenced())
-                    && differ(descriptor, oldRow, newRow, dependent.referenced())) {
+                    && (differ(descriptor, oldRow, newRow, dependent.referenced())
+                            || differInForm(descriptor, oldRow, newRow, dependent.referenced()))) {
                 gone.add(new Gone(table, dependent, oldRow, newRow));
             }
         }
@@ -228,6 +231,24 @@ final class KeyDuties {
                             ? left == right
                             : Datums.compare(type, left, right) == 0;
             if (!same) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether equal values are written differently, as 1 and 1.0. For referential actions that is a change.
+    private static boolean differInForm(
+            TableDescriptor table,
+            @Nullable Object[] one,
+            @Nullable Object[] other,
+            int[] positions) {
+        for (int position : positions) {
+            if (!KeyEncoding.isExact(table.columns().get(position).type())
+                    && !DuplicateKey.shown(table, position, one, SessionFormat.DEFAULT)
+                            .equals(
+                                    DuplicateKey.shown(
+                                            table, position, other, SessionFormat.DEFAULT))) {
                 return true;
             }
         }
@@ -314,6 +335,7 @@ final class KeyDuties {
         @Nullable Object[] values = values(change.oldRow(), dependent.referenced());
         Operator rows = Operators.create(dependent.rows(), frame.statement().invoke(values));
         int width = dependent.table().rows().table().columns().size();
+        boolean stillReferring = false;
         try (TargetRows targets = TargetRows.read(rows, width, frame)) {
             switch (action) {
                 case NO_ACTION, RESTRICT -> {
@@ -321,11 +343,11 @@ final class KeyDuties {
                         throw stillReferenced(change, frame);
                     }
                 }
-                case CASCADE, SET_NULL, SET_DEFAULT -> follow(change, action, targets, frame);
+                case CASCADE, SET_NULL, SET_DEFAULT ->
+                        stillReferring = follow(change, action, targets, frame);
             }
         }
-        if (action == Action.SET_DEFAULT) {
-            // The default may be the very key that is gone.
+        if (stillReferring) {
             handle(change, Action.NO_ACTION, frame);
         }
     }
@@ -346,7 +368,9 @@ final class KeyDuties {
         return values;
     }
 
-    private static void follow(Gone change, Action action, TargetRows targets, Frame frame) {
+    /// Returns whether a row kept the old key: as its default, by rounding, or in a generated column.
+    private static boolean follow(Gone change, Action action, TargetRows targets, Frame frame) {
+        boolean stillReferring = false;
         TableKeys.Dependent dependent = change.dependent();
         RowWriter writer = new RowWriter(dependent.table(), frame);
         int width = dependent.table().rows().table().columns().size();
@@ -365,7 +389,14 @@ final class KeyDuties {
                     dependent.table().rows().table().hasHiddenRowId() ? key : writer.newKey(newRow);
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
+            stillReferring |=
+                    !differ(
+                            dependent.table().rows().table(),
+                            oldRow,
+                            newRow,
+                            dependent.positions());
         }
+        return stillReferring;
     }
 
     private static void set(Gone change, Action action, @Nullable Object[] row, Frame frame) {
@@ -395,6 +426,7 @@ final class KeyDuties {
                                                 frame);
                         case SET_NULL, NO_ACTION, RESTRICT -> null;
                     };
+            dependent.domainChecks().get(i).evaluate(frame, row);
         }
     }
 
@@ -410,7 +442,12 @@ final class KeyDuties {
         Map<ByteSlice, List<Referring>> wanted = new LinkedHashMap<>();
         while (!referring.isEmpty()) {
             Referring next = referring.remove();
-            wanted.computeIfAbsent(keyOf(next, frame), _ -> new ArrayList<>(1)).add(next);
+            ByteSlice key = keyOf(next, frame);
+            if (key != null) {
+                wanted.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(next);
+            } else if (isThere(next, frame.context().transaction())) {
+                throw notPresent(next, frame);
+            }
             if (wanted.size() == LOCK_BATCH_KEYS) {
                 lock(wanted, frame);
                 wanted.clear();
@@ -419,11 +456,19 @@ final class KeyDuties {
         lock(wanted, frame);
     }
 
-    private static ByteSlice keyOf(Referring row, Frame frame) {
+    /// Null if a value is outside the range of the key's type.
+    private static @Nullable ByteSlice keyOf(Referring row, Frame frame) {
         TableKeys.Reference reference = row.reference();
         @Nullable Object[] values = values(row.row(), reference.positions());
         for (int i = 0; i < values.length; i++) {
-            values[i] = coerced(reference.coercions().get(i), values[i], frame);
+            try {
+                values[i] = coerced(reference.coercions().get(i), values[i], frame);
+            } catch (QuorateException error) {
+                if (error.code() == ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE) {
+                    return null;
+                }
+                throw error;
+            }
         }
         return reference.referenced().prefix(reference.index(), values);
     }

@@ -46,6 +46,7 @@ public final class TableKeys {
     /// @param coercions from each referenced column to the referring one
     /// @param rows the rows there that refer to the values given as arguments, with their keys
     /// @param defaults of the referring columns
+    /// @param domainChecks for each referring column, over a row: fails if its domain refuses the value
     public record Dependent(
             ForeignKeyDescriptor key,
             PlanNode.ChangedTable table,
@@ -54,7 +55,8 @@ public final class TableKeys {
             int[] positions,
             List<Coercion> coercions,
             PlanNode rows,
-            List<Computed> defaults) {}
+            List<Computed> defaults,
+            List<Computed> domainChecks) {}
 
     public void fill(List<Reference> newReferences, List<Dependent> newDependents) {
         Check.that(!filled, "the keys of a table are filled in once");

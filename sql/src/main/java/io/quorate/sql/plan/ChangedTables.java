@@ -15,6 +15,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Casts;
 import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,8 +101,9 @@ final class ChangedTables {
             int columnId = index.columnIds().get(i);
             int pair = key.referencedColumnIds().indexOf(columnId);
             positions[i] = table.positionOf(key.columnIds().get(pair));
-            coercions.add(
-                    coercion(table, positions[i], referenced, referenced.positionOf(columnId)));
+            // Without the modifier, which would round or cut a value into another key.
+            SqlType keyType = typeAt(referenced, referenced.positionOf(columnId)).withTypmod(-1);
+            coercions.add(coercion(typeAt(table, positions[i]), keyType));
         }
         return new TableKeys.Reference(key, new TableRows(referenced), index, positions, coercions);
     }
@@ -116,7 +118,7 @@ final class ChangedTables {
         for (int i = 0; i < from.length; i++) {
             from[i] = referenced.positionOf(key.referencedColumnIds().get(i));
             to[i] = table.positionOf(key.columnIds().get(i));
-            coercions.add(coercion(referenced, from[i], table, to[i]));
+            coercions.add(coercion(typeAt(referenced, from[i]), typeAt(table, to[i])));
         }
         return new TableKeys.Dependent(
                 key,
@@ -126,7 +128,8 @@ final class ChangedTables {
                 to,
                 coercions,
                 queries.plan(dependent.rows()),
-                compiler.compileAll(dependent.defaults()));
+                compiler.compileAll(dependent.defaults()),
+                compiler.compileAll(dependent.domainChecks()));
     }
 
     private static IndexDescriptor indexOf(ForeignKeyDescriptor key, TableDescriptor referenced) {
@@ -134,13 +137,13 @@ final class ChangedTables {
                 referenced.index(key.referencedIndex()), "a foreign key refers to an index");
     }
 
-    private static Coercion coercion(
-            TableDescriptor from, int position, TableDescriptor to, int target) {
+    private static SqlType typeAt(TableDescriptor table, int position) {
+        return table.columns().get(position).type();
+    }
+
+    private static Coercion coercion(SqlType from, SqlType to) {
         return Check.present(
-                Casts.find(
-                        from.columns().get(position).type(),
-                        to.columns().get(target).type(),
-                        CastContext.ASSIGNMENT),
+                Casts.find(from, to, CastContext.ASSIGNMENT),
                 "the columns of a foreign key have comparable types");
     }
 }

@@ -6,6 +6,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /// As much of PostgreSQL's protocol as it takes to send a statement and read its rows as text.
-final class PostgresConnection implements Answer.Source {
+public final class PostgresConnection implements Answer.Source {
     private static final int PROTOCOL_VERSION = 3 << 16;
 
     /// What is larger is not kept: the answer is that of a query that took too long.
@@ -31,11 +32,16 @@ final class PostgresConnection implements Answer.Source {
     private final Transcript transcript = new Transcript();
 
     PostgresConnection(Path socket) throws IOException {
-        channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        this(UnixDomainSocketAddress.of(socket), "postgres");
+    }
+
+    public PostgresConnection(SocketAddress address, String database) throws IOException {
+        channel = SocketChannel.open(address);
         in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         new DataOutputStream(body).writeInt(PROTOCOL_VERSION);
-        body.write("user\0quorate\0database\0postgres\0\0".getBytes(StandardCharsets.UTF_8));
+        body.write(
+                ("user\0quorate\0database\0" + database + "\0\0").getBytes(StandardCharsets.UTF_8));
         send(new byte[0], body.toByteArray());
         read();
     }
@@ -51,7 +57,7 @@ final class PostgresConnection implements Answer.Source {
     }
 
     /// The answer in the notation of the session scripts.
-    List<String> transcribe(String sql) {
+    public List<String> transcribe(String sql) {
         ask(sql);
         return transcript.lines();
     }
