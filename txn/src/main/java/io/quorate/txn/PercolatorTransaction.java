@@ -75,6 +75,7 @@ final class PercolatorTransaction implements Transaction {
     private @Nullable TransactionAge age;
     private @Nullable Timestamp read;
     private @Nullable SnapshotReader reader;
+    private @Nullable Timestamp parentStart;
     private int statementMark;
 
     /// Whether a lock was raised to a version that is newer than every timestamp we drew.
@@ -222,6 +223,12 @@ final class PercolatorTransaction implements Transaction {
     // Locking.
 
     @Override
+    public void waitOnBehalfOf(Transaction parent) {
+        // Without locks it is in no cycle, and its snapshot must not be drawn early.
+        parentStart = parent.hasTouched(KeyRange.ALL) ? parent.start() : null;
+    }
+
+    @Override
     public boolean isOptimistic() {
         return !pessimistic;
     }
@@ -307,6 +314,7 @@ final class PercolatorTransaction implements Transaction {
         LockRequest request =
                 new LockRequest(
                         running.start(),
+                        parentStart == null ? running.start() : parentStart,
                         forUpdate,
                         newest,
                         options.isolation() == Isolation.READ_COMMITTED,
@@ -465,9 +473,12 @@ final class PercolatorTransaction implements Transaction {
         checkRunning();
         CommitLimit limit = new CommitLimit(maxCommit);
         if (buffer.isEmpty()) {
-            Timestamp start = start();
-            rollback();
-            return start;
+            try {
+                verifyLocks();
+                return start();
+            } finally {
+                rollback();
+            }
         }
         CommitPlan plan;
         CommitOutcome outcome;
@@ -488,6 +499,32 @@ final class PercolatorTransaction implements Transaction {
         } finally {
             buffer.release();
             services.running().ended(start());
+        }
+    }
+
+    /// Locks are lost with their leader. A prewrite would notice; without writes, they are requested
+    /// again at their original timestamps, which leaves no record for others to conflict with.
+    private void verifyLocks() {
+        if (locks.isEmpty()) {
+            return;
+        }
+        SortedMap<Timestamp, List<ByteSlice>> byTimestamp = new TreeMap<>();
+        for (ByteSlice key : locks.held()) {
+            byTimestamp
+                    .computeIfAbsent(
+                            Check.present(locks.forUpdate(key), "the key is held"),
+                            _ -> new ArrayList<>())
+                    .add(key);
+        }
+        try {
+            byTimestamp.forEach((at, keys) -> lockFresh(keys, at, false, WaitPolicy.NOWAIT, null));
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.NEWER_ROW
+                    || error.code() == ErrorCode.LOCK_NOT_AVAILABLE) {
+                throw Conflicts.rolledBack(
+                        "a row lock was lost and another transaction took it", false);
+            }
+            throw error;
         }
     }
 

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// session's transaction.
 public final class DdlExecutor {
     private final ClusterMeta meta;
-    private final SchemaManager manager;
+
     private final IndexChanges indexes;
     private final TableChanges tables;
     private final Views views;
@@ -57,7 +57,7 @@ public final class DdlExecutor {
             SchemaManager manager, ClusterMeta meta, RegionClient regions, String superuser) {
         roles = new Roles(meta, superuser);
         grants = new Grants(roles);
-        this.manager = manager;
+
         this.meta = meta;
         views = new Views(meta);
         materialized = new MaterializedViews(meta);
@@ -508,11 +508,6 @@ public final class DdlExecutor {
                 open.add(referring);
             }
         }
-    }
-
-    /// Waits for a table whose writes are blocked; unblocks it if nobody is at it any more.
-    public void awaitUnblocked(TableDescriptor table) {
-        manager.unblockWrites(java.util.Set.of(table.oid()));
     }
 
     /// The type behind a written type name; 42704 where there is none.

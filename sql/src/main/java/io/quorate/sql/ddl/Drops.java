@@ -276,6 +276,7 @@ final class Drops {
                 referring.add(part.table());
             }
         }
+        tables.values().stream().filter(changes::canTakeOver).forEach(referring::add);
         changes.takeOver(referring);
         dependents.drop(changes);
         parts.values().forEach(this::drop);

@@ -15,7 +15,6 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterMeta.OldLease;
-import io.quorate.tso.api.ClusterMeta.SchemaLease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
@@ -24,26 +23,24 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's picture of the schema, the leases that let it commit, and the pins of the transactions
-/// that rely on them.
+/// Keeps this node's schema up to date and leased, and publishes new versions to the cluster.
 public final class SchemaManager {
     private static final Logger log = LoggerFactory.getLogger(SchemaManager.class);
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long RENEW_NANOS = SECOND_NANOS;
     private static final long CALL_NANOS = 2 * SECOND_NANOS;
-    private static final long DRAIN_NANOS = 60 * SECOND_NANOS;
-    private static final long POLL_NANOS = 5_000_000L;
+    private static final long POLL_NANOS_MIN = 1_000_000L;
+    private static final long POLL_NANOS_MAX = 200_000_000L;
+
+    /// Idle nodes also need a moment to move on, which a short lock_timeout must not count.
+    private static final long DRAIN_NANOS_MIN = SECOND_NANOS;
 
     static final Service<Long, Boolean> CHANGED =
             new Service<>("schema-changed", new LongCodec(), new BooleanCodec());
@@ -53,11 +50,10 @@ public final class SchemaManager {
     private final TimestampOracle oracle;
     private final ClusterMeta meta;
     private final CatalogStore store;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final ReentrantLock loading = new ReentrantLock();
-    private final Map<Long, Timestamp> leases = new TreeMap<>(); // guarded by lock
-    private final Set<SchemaPin> pins = new LinkedHashSet<>(); // guarded by lock
-    private volatile @Nullable Schema current;
+    private final SchemaLeases leases;
+
+    /// The last schema installed in which no table is blocked.
+    private volatile @Nullable Schema unblocked;
 
     /// No node has, nor ever gets again, a lease on a version below this one.
     private volatile long everyoneAt;
@@ -75,6 +71,7 @@ public final class SchemaManager {
         this.oracle = oracle;
         this.meta = meta;
         this.store = store;
+        this.leases = new SchemaLeases(env, oracle, meta);
     }
 
     /// Serves the other nodes' announcements and keeps the lease alive from now on.
@@ -89,8 +86,35 @@ public final class SchemaManager {
 
     /// The newest schema this node knows; loads it if it never did.
     public Schema schema() {
-        Schema known = current;
-        return known != null ? known : reload(0);
+        Schema known = leases.current();
+        return known != null ? known : reload();
+    }
+
+    public SchemaLeases leases() {
+        return leases;
+    }
+
+    /// Catches up if the lease may have expired, as after a pause or a partition.
+    public void refresh() {
+        Schema known = schema();
+        if (!leases.isLeased(known) && !leases.renew(known.version())) {
+            reload();
+        }
+    }
+
+    /// Whether a table of this schema may be in the middle of a change.
+    public boolean mayHaveBlockedTables(Schema schema) {
+        return schema != unblocked;
+    }
+
+    /// The schema in the snapshot of a transaction that has not changed it.
+    ///
+    /// @param known an earlier version, so that only the differences are read
+    public Schema schemaAt(Transaction transaction, @Nullable Schema known) {
+        Schema loaded = store.load(transaction, known);
+        adopt(loaded);
+        Schema now = schema();
+        return now.version() == loaded.version() ? now : loaded;
     }
 
     /// An oid that nothing else ever has.
@@ -102,103 +126,87 @@ public final class SchemaManager {
         return store;
     }
 
-    /// Begins to rely on the schema for a transaction that writes.
-    public SchemaPin pin(Schema schema) {
-        SchemaPin pin = new SchemaPin(schema);
-        register(pin);
-        return pin;
-    }
-
-    private void register(SchemaPin pin) {
-        lock.lock();
-        try {
-            pins.add(pin);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    public void unpin(SchemaPin pin) {
-        boolean released;
-        lock.lock();
-        try {
-            pins.remove(pin);
-            released = releasesOldLeases();
-        } finally {
-            lock.unlock();
-        }
-        if (released) {
-            giveUpOldLeases();
-        }
-    }
-
     /// The last timestamp at which a transaction may commit that relies on `pin`. Throws
     /// SERIALIZATION_FAILURE where a table it wrote to changed since and the old version's lease ran
     /// out.
     public Timestamp maxCommit(SchemaPin pin) {
         while (true) {
-            // A pin that was released for a wait must hold the lease again while the commit runs.
-            register(pin);
-            Schema now = schema();
-            boolean unchanged = pin.isGoodFor(now);
-            if (!unchanged && !pin.isGoodFor(pin.schema())) {
-                throw SchemaPin.schemaChanged();
-            }
-            long version = unchanged ? now.version() : pin.schema().version();
-            Timestamp until = leaseOf(version);
-            if (unchanged && until.millis() < oracle.lastSeen().millis() + 1000) {
-                renew(version);
-                until = leaseOf(version);
-            }
+            Schema before = schema();
+            Timestamp until = leases.maxCommit(pin);
             if (!until.equals(Timestamp.ZERO)) {
                 return until;
             }
-            if (now == current) {
+            pin.requireUnchangedIn(before);
+            if (reload().version() == before.version()) {
                 throw SchemaPin.schemaChanged();
             }
         }
     }
 
-    /// In a version of its own, forbids every node to write to these tables, and returns once all
-    /// nodes obey.
+    /// Commits a version that forbids writes to these tables, and returns it once all nodes obey.
     ///
     /// @param hasTurn whether the caller has the turn to change the schema in another transaction
-    void blockWrites(Set<Long> tables, boolean hasTurn) {
-        changeAlone(
-                hasTurn,
-                change -> {
-                    for (long oid : tables) {
-                        TableDescriptor table = change.open().table(oid);
-                        if (table != null) {
-                            change.block(table);
-                        }
-                    }
-                });
-        Cancellation.check();
+    long blockWrites(Set<Long> tables, boolean hasTurn, SchemaWaiter waiter) {
+        Schema blocking =
+                commitAlone(
+                                hasTurn,
+                                waiter,
+                                change -> {
+                                    for (long oid : tables) {
+                                        TableDescriptor table = change.open().table(oid);
+                                        if (table != null) {
+                                            change.block(table);
+                                        }
+                                    }
+                                })
+                        .result();
+        notifyNodes(blocking.version());
+        adopt(blocking);
+        awaitEveryoneAt(blocking.version(), waiter.lockTimeoutMillis());
+        return blocking.version();
     }
 
-    /// Lets every node write again, where a change was given up or its node died. Waits for the lock on
-    /// the schema's version, and so for a change that still goes on.
-    public void unblockWrites(Set<Long> tables) {
-        changeAlone(
-                false,
-                change -> {
-                    for (long oid : tables) {
-                        TableDescriptor table = change.open().table(oid);
-                        if (table != null && table.writesBlocked()) {
-                            change.put(table);
-                        }
-                    }
-                    // Whoever did it first may not have told this node yet.
-                    long version = change.open().version();
-                    Cancellation.seeThrough(env, "learn-schema", () -> learn(version));
-                    Cancellation.check();
-                });
+    /// Waits for the running schema change, then lifts the blocks that it left on these tables.
+    public void unblockWrites(Set<Long> tables, SchemaWaiter waiter) {
+        SchemaTransaction unblocking =
+                commitAlone(
+                        false,
+                        waiter,
+                        change -> {
+                            // The previous change may not have reached this node yet.
+                            adopt(change.open());
+                            for (long oid : tables) {
+                                TableDescriptor table = change.open().table(oid);
+                                if (table != null && table.writesBlocked()) {
+                                    change.put(table);
+                                }
+                            }
+                        });
+        Schema result = unblocking.result();
+        if (unblocking.hasChanges()) {
+            notifyNodes(result.version());
+        }
+        adopt(result);
     }
 
     /// Changes the schema in a transaction of its own.
-    void changeAlone(boolean hasTurn, Consumer<SchemaTransaction> body) {
-        Transaction transaction = begin(false);
+    void changeAlone(SchemaWaiter waiter, Consumer<SchemaTransaction> body) {
+        commitAlone(false, waiter, body).afterCommit();
+    }
+
+    private SchemaTransaction commitAlone(
+            boolean hasTurn, SchemaWaiter waiter, Consumer<SchemaTransaction> body) {
+        Transaction transaction =
+                transactions.begin(
+                        new TransactionOptions(
+                                Isolation.READ_COMMITTED,
+                                LockMode.PESSIMISTIC,
+                                false,
+                                false,
+                                waiter.lockTimeoutMillis()));
+        if (waiter.transaction() != null) {
+            transaction.waitOnBehalfOf(waiter.transaction());
+        }
         SchemaTransaction change =
                 new SchemaTransaction(
                         this,
@@ -207,42 +215,58 @@ public final class SchemaManager {
                         new TemporaryObjects(store, this::newId, 0),
                         () -> null,
                         hasTurn);
+        change.limitWaits(waiter.lockTimeoutMillis());
         try {
             body.accept(change);
             change.beforeCommit();
             transaction.commit(Timestamp.MAX);
+            return change;
         } catch (QuorateException failed) {
+            // The client's own transaction is not in doubt, whatever became of this one.
+            throw failed.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
+                    ? new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "the catalog did not answer during a schema change",
+                            failed)
+                    : failed;
+        } finally {
             transaction.rollback();
-            throw failed;
         }
-        change.afterCommit();
     }
 
     /// Waits until no node holds a lease below `version`, which this node or another has committed.
     /// Nodes learn of it by [#announce]; those that do not answer lose their lease by time.
-    void awaitEveryoneAt(long version) {
+    ///
+    /// @param lockTimeoutMillis 0 for no limit but the expiry of the leases
+    void awaitEveryoneAt(long version, long lockTimeoutMillis) {
         if (version <= everyoneAt) {
             return;
         }
-        awaitLeasesBelow(version);
+        awaitLeasesBelow(
+                version,
+                lockTimeoutMillis == 0
+                        ? Long.MAX_VALUE
+                        : Math.max(DRAIN_NANOS_MIN, lockTimeoutMillis * 1_000_000));
         everyoneAt = version;
     }
 
-    private void awaitLeasesBelow(long version) {
-        long deadline = env.clock().nanos() + DRAIN_NANOS;
+    private void awaitLeasesBelow(long version, long timeoutNanos) {
+        long began = env.clock().nanos();
+        long pollNanos = POLL_NANOS_MIN;
         List<OldLease> old = meta.raiseMinimumSchemaVersion(version);
         while (!old.isEmpty()) {
             Timestamp now = oracle.next();
             if (old.stream().noneMatch(lease -> lease.until().isAfter(now))) {
                 return;
             }
-            if (env.clock().nanos() > deadline) {
+            if (env.clock().nanos() - began > timeoutNanos) {
                 throw new QuorateException(
                                 ErrorCode.LOCK_NOT_AVAILABLE,
                                 "schema change waits for transactions on " + old)
                         .withHint("End the transactions that use the old schema, then try again.");
             }
-            Cancellation.sleep(env, POLL_NANOS);
+            Cancellation.sleep(env, pollNanos);
+            pollNanos = Math.min(2 * pollNanos, POLL_NANOS_MAX);
             Cancellation.check();
             old = meta.raiseMinimumSchemaVersion(version);
         }
@@ -251,7 +275,30 @@ public final class SchemaManager {
     /// Tells every node, this one included, of a schema that was just committed here. Returns when all
     /// of them work with it, or have lost their leases; where the caller's work is cancelled, when this one does.
     void announce(Schema committed) {
-        long version = committed.version();
+        List<Tasks.Task> calls = notifyNodes(committed.version());
+        install(committed);
+        Cancellation.seeThrough(env, "spread-schema", () -> spread(committed.version(), calls));
+    }
+
+    /// The change is committed, so an unreachable oracle delays the answer and does not fail it.
+    private void spread(long version, List<Tasks.Task> calls) {
+        while (!stopped) {
+            try {
+                leases.renew(version);
+                calls.forEach(Tasks.Task::join);
+                awaitEveryoneAt(version, 0);
+                return;
+            } catch (QuorateException unreachable) {
+                log.info(
+                        "schema not yet published version={} reason=\"{}\"",
+                        version,
+                        unreachable.message());
+                env.tasks().sleepNanos(RENEW_NANOS);
+            }
+        }
+    }
+
+    private List<Tasks.Task> notifyNodes(long version) {
         List<Tasks.Task> calls = new ArrayList<>();
         for (NodeId node : meta.nodes()) {
             if (!node.equals(env.node())) {
@@ -264,23 +311,17 @@ public final class SchemaManager {
                                                         .call(node, CHANGED, version, CALL_NANOS)));
             }
         }
-        Cancellation.ignore(() -> adopt(committed));
-        Cancellation.seeThrough(
-                env,
-                "spread-schema",
-                () -> {
-                    calls.forEach(Tasks.Task::join);
-                    awaitEveryoneAt(version);
-                });
+        return calls;
     }
 
-    /// Loads until the schema is at `version` or above; true once it is.
+    /// Whether this node has `version` or a later one, after loading it if necessary.
     private boolean learn(long version) {
-        Schema known = current;
-        if (known == null || known.version() < version) {
-            reload(version);
+        try {
+            return schema().version() >= version || reload().version() >= version;
+        } catch (QuorateException unreachable) {
+            log.debug("schema not loaded reason=\"{}\"", unreachable.message());
+            return false;
         }
-        return true;
     }
 
     Env env() {
@@ -303,127 +344,43 @@ public final class SchemaManager {
                         Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, readOnly, false, 0));
     }
 
-    private Schema reload(long atLeast) {
-        loading.lock();
+    private Schema reload() {
+        Transaction transaction = begin(true);
         try {
-            Schema known = current;
-            if (known != null && known.version() >= atLeast && atLeast > 0) {
-                return known;
-            }
-            Transaction transaction = begin(true);
-            Schema loaded;
-            try {
-                loaded = store.load(transaction, known);
-            } finally {
-                transaction.rollback();
-            }
-            if (known == null || loaded.version() > known.version()) {
-                renew(loaded.version());
-                install(loaded);
-                return loaded;
-            }
-            return known;
+            return schemaAt(transaction, leases.current());
         } finally {
-            loading.unlock();
+            transaction.rollback();
         }
     }
 
     private void adopt(Schema committed) {
-        loading.lock();
-        try {
-            Schema known = current;
-            if (known == null || committed.version() > known.version()) {
-                renew(committed.version());
-                install(committed);
+        Schema known = leases.current();
+        if (known == null || committed.version() > known.version()) {
+            leases.renew(committed.version());
+            install(committed);
+        }
+    }
+
+    private void install(Schema committed) {
+        if (leases.install(committed)) {
+            if (committed.tables().stream().noneMatch(TableDescriptor::writesBlocked)) {
+                unblocked = committed;
             }
-        } finally {
-            loading.unlock();
+            log.info("schema learned node={} version={}", env.node(), committed.version());
         }
     }
 
-    private void install(Schema loaded) {
-        boolean released;
-        lock.lock();
-        try {
-            current = loaded;
-            pins.forEach(pin -> pin.moveTo(loaded));
-            released = releasesOldLeases();
-        } finally {
-            lock.unlock();
-        }
-        log.info("schema learned node={} version={}", env.node(), loaded.version());
-        if (released) {
-            giveUpOldLeases();
-        }
-    }
-
-    /// Forgets leases that no pin relies on; true if there were any. Caller holds the lock.
-    private boolean releasesOldLeases() {
-        Schema now = current;
-        if (now == null) {
-            return false;
-        }
-        long oldest =
-                pins.stream().mapToLong(pin -> pin.schema().version()).min().orElse(now.version());
-        return leases.keySet().removeIf(version -> version < Math.min(oldest, now.version()));
-    }
-
-    private void giveUpOldLeases() {
-        long lowest;
-        lock.lock();
-        try {
-            lowest = leases.keySet().stream().mapToLong(v -> v).min().orElse(0);
-        } finally {
-            lock.unlock();
-        }
-        if (lowest > 0) {
-            Cancellation.seeThrough(
-                    env, "give-up-leases", () -> meta.releaseSchemaLeasesBelow(lowest));
-        }
-    }
-
-    private Timestamp leaseOf(long version) {
-        lock.lock();
-        try {
-            return leases.getOrDefault(version, Timestamp.ZERO);
-        } finally {
-            lock.unlock();
-        }
-    }
-
+    /// Also polls the catalog: a node may die between committing a change and announcing it.
     private void keepLease() {
         while (!stopped) {
             try {
-                Schema known = schema();
-                if (!renew(known.version())) {
-                    reload(0);
-                }
+                leases.renew(schema().version());
+                reload();
             } catch (QuorateException notNow) {
                 log.debug("schema lease not renewed reason=\"{}\"", notNow.message());
             }
             env.tasks().sleepNanos(RENEW_NANOS);
         }
-    }
-
-    private boolean renew(long version) {
-        return switch (meta.renewSchemaLease(version)) {
-            case SchemaLease.Granted granted -> {
-                boolean released;
-                lock.lock();
-                try {
-                    leases.merge(granted.version(), granted.until(), Timestamp::max);
-                    // A newer version may have come, and given this one up, while it was renewed.
-                    released = releasesOldLeases();
-                } finally {
-                    lock.unlock();
-                }
-                if (released) {
-                    giveUpOldLeases();
-                }
-                yield true;
-            }
-            case SchemaLease.Refused _ -> false;
-        };
     }
 
     private record LongCodec() implements Codec<Long> {

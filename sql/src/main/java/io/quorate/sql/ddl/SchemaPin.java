@@ -14,7 +14,7 @@ public final class SchemaPin {
     private final Map<Long, Integer> tableVersions = new TreeMap<>(); // guarded by this
     private volatile Schema schema;
 
-    SchemaPin(Schema schema) {
+    public SchemaPin(Schema schema) {
         this.schema = schema;
     }
 
@@ -23,7 +23,7 @@ public final class SchemaPin {
     }
 
     /// The transaction writes to the table as this version has it.
-    public synchronized void wrote(TableDescriptor table) {
+    synchronized void wrote(TableDescriptor table) {
         tableVersions.merge(table.oid(), table.version(), Math::min);
     }
 
@@ -48,7 +48,12 @@ public final class SchemaPin {
         }
     }
 
-    private static boolean allowsWrites(Schema schema, long oid, int version) {
+    /// Whether the pinned schema allows writes to the table, even if a newer one blocks them.
+    public boolean allowsWrites(TableDescriptor table) {
+        return allowsWrites(schema, table.oid(), table.version());
+    }
+
+    static boolean allowsWrites(Schema schema, long oid, int version) {
         TableDescriptor table = schema.table(oid);
         return table != null && table.version() == version && !table.writesBlocked();
     }
@@ -57,7 +62,7 @@ public final class SchemaPin {
     public static QuorateException schemaChanged() {
         return new QuorateException(
                         ErrorCode.SERIALIZATION_FAILURE,
-                        "could not commit because the schema changed during the transaction")
+                        "could not serialize access due to a concurrent schema change")
                 .withHint("Run the transaction again.");
     }
 }

@@ -40,6 +40,11 @@ import org.slf4j.LoggerFactory;
 public final class SchemaTransaction {
     private static final Logger log = LoggerFactory.getLogger(SchemaTransaction.class);
 
+    private static final long NO_VERSION = -1;
+
+    /// How long a rollback waits behind other changes before it leaves its blocks to the next writer.
+    private static final long UNBLOCK_WAIT_MILLIS = 1_000;
+
     private final SchemaManager manager;
     private final CatalogStore store;
     private final CatalogWriter writer;
@@ -47,6 +52,7 @@ public final class SchemaTransaction {
     private final boolean keepsSnapshot;
     private final Set<Long> created = new TreeSet<>();
     private final Set<Long> takenOver = new TreeSet<>();
+    private final Set<Long> written = new TreeSet<>();
 
     /// Tables that may be blocked on its behalf, also where taking them over was given up.
     private final Set<Long> blocked = new TreeSet<>();
@@ -67,6 +73,12 @@ public final class SchemaTransaction {
     private boolean hasTurn;
     private boolean changed;
     private boolean isLocal;
+    private long lockTimeoutMillis;
+
+    /// The version in which the running statement looked up names without having the turn.
+    private long resolvedIn = NO_VERSION;
+
+    private boolean mustRestart;
 
     /// @param earlierWrites gives the pin of the rows written before the first change, if any
     public SchemaTransaction(
@@ -100,6 +112,40 @@ public final class SchemaTransaction {
     public Schema known() {
         Schema schema = working;
         return temporary.over(schema != null ? schema : manager.schema());
+    }
+
+    /// Runs a DDL statement. If another change commits before it gets the turn, what it looked up until
+    /// then is out of date, and it runs once more.
+    public <T> T runStatement(Supplier<T> statement, Runnable beforeRestart) {
+        TemporaryObjects.State before = temporary.mark();
+        resolvedIn = isOpen() ? NO_VERSION : manager.schema().version();
+        mustRestart = false;
+        try {
+            return statement.get();
+        } catch (QuorateException error) {
+            if (!mustRestart) {
+                throw error;
+            }
+        } finally {
+            resolvedIn = NO_VERSION;
+        }
+        temporary.rollbackTo(before);
+        beforeRestart.run();
+        return statement.get();
+    }
+
+    /// @param ownVersions how many versions the statement committed itself on its way to the turn
+    private void restartIfOvertaken(int ownVersions) {
+        mustRestart = resolvedIn != NO_VERSION && resolvedIn + ownVersions != baseVersion;
+        resolvedIn = NO_VERSION;
+        if (mustRestart) {
+            throw SchemaPin.schemaChanged();
+        }
+    }
+
+    /// Sets the lock_timeout for waits on other schema changes and on writers; 0 for none.
+    public void limitWaits(long millis) {
+        lockTimeoutMillis = millis;
     }
 
     /// Whether the statements from now on are about temporary objects only.
@@ -142,6 +188,7 @@ public final class SchemaTransaction {
             }
             load();
             requireWritesValid();
+            restartIfOvertaken(0);
             schema = Check.present(working, "what was loaded is there");
         }
         return schema;
@@ -154,7 +201,7 @@ public final class SchemaTransaction {
         SchemaPin pin = earlierWrites.get();
         if (pin != null) {
             lockTurn(WaitPolicy.NOWAIT);
-            manager.unpin(pin);
+            manager.leases().unpin(pin);
         }
         lockTurn(WaitPolicy.WAIT);
     }
@@ -238,22 +285,31 @@ public final class SchemaTransaction {
             openShared();
         }
         blocked.addAll(others);
-        manager.blockWrites(others, hasTurn);
+        SchemaWaiter waiter = new SchemaWaiter(transaction, lockTimeoutMillis);
+        long blockedIn = manager.blockWrites(others, hasTurn, waiter);
         if (!hasTurn) {
             takeTurn();
         }
-        if (!areBlocked(load(), others) && !keepsSnapshot) {
-            // Between two turns somebody took the block for one that was left behind.
-            manager.blockWrites(others, true);
+        Schema stored = load();
+        if (stored.version() != blockedIn && !keepsSnapshot) {
+            // Before we had the turn a writer may have lifted the block. Even if another change
+            // has set it again since, the writers in between have yet to finish.
+            blockedIn = manager.blockWrites(others, true, waiter);
+            stored = load();
         }
-        takenOver.addAll(others);
-        if (!areBlocked(load(), others)) {
-            // The same, or the snapshot is older than the block.
+        if (stored.version() != blockedIn || !areBlocked(stored, others)) {
             throw new QuorateException(
                             ErrorCode.SERIALIZATION_FAILURE,
                             "could not change the table because of a concurrent schema change")
                     .withHint("Run the transaction again, at READ COMMITTED.");
         }
+        takenOver.addAll(others);
+        restartIfOvertaken(1);
+    }
+
+    /// Whether this transaction would see a block on the table that is committed now.
+    boolean canTakeOver(TableDescriptor table) {
+        return !keepsSnapshot && !written.contains(table.oid());
     }
 
     public void create(TableDescriptor table) {
@@ -418,16 +474,29 @@ public final class SchemaTransaction {
             }
         }
         if (changed) {
+            if (store.version(transaction) != baseVersion) {
+                // The turn was lost with a leader, by this transaction or by another one.
+                throw SchemaPin.schemaChanged();
+            }
             writer.finish(baseVersion + 1);
-            manager.awaitEveryoneAt(baseVersion);
+            manager.awaitEveryoneAt(baseVersion, lockTimeoutMillis);
         }
+    }
+
+    boolean hasChanges() {
+        return changed;
+    }
+
+    /// The schema that the commit leaves.
+    Schema result() {
+        Schema schema = Check.present(working, "the schema was opened");
+        return changed ? store.picture(baseVersion + 1, schema.objects()) : schema;
     }
 
     /// After the commit: waits until every node works with the new version.
     public void afterCommit() {
-        Schema schema = working;
-        if (schema != null && changed) {
-            manager.announce(store.picture(baseVersion + 1, schema.objects()));
+        if (changed) {
+            manager.announce(result());
         } else {
             unblock();
         }
@@ -447,7 +516,8 @@ public final class SchemaTransaction {
         Runnable unblocking =
                 () -> {
                     try {
-                        manager.unblockWrites(blocked);
+                        manager.unblockWrites(
+                                blocked, new SchemaWaiter(null, hasTurn ? UNBLOCK_WAIT_MILLIS : 0));
                     } catch (QuorateException unreachable) {
                         log.info(
                                 "tables are left to their next writer to unblock oids={}",
@@ -463,6 +533,7 @@ public final class SchemaTransaction {
     }
 
     private void store(TableDescriptor table) {
+        written.add(table.oid());
         change(table.schema(), () -> writer.put(table), objects -> objects.with(table));
     }
 
@@ -483,6 +554,6 @@ public final class SchemaTransaction {
     private static boolean areBlocked(Schema schema, Set<Long> tables) {
         return tables.stream()
                 .map(schema::table)
-                .allMatch(table -> table != null && table.writesBlocked());
+                .allMatch(table -> table == null || table.writesBlocked());
     }
 }

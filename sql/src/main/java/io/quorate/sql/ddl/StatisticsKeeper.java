@@ -75,7 +75,7 @@ public final class StatisticsKeeper {
         TableStatistics found =
                 reader == null ? lookAt(table) : TableAnalysis.of(env, table, reader);
         schemas.changeAlone(
-                false,
+                new SchemaWaiter(reader, 0),
                 change -> {
                     TableDescriptor now = change.open().table(table.oid());
                     if (now != null

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ public record PhysicalPlan(
         boolean returnsRows,
         boolean locks,
         List<OutputColumn> columns,
-        List<SqlType> parameterTypes) {
+        List<SqlType> parameterTypes,
+        TableAccess access) {
 
     /// The first word of the command tag.
     public enum Kind {

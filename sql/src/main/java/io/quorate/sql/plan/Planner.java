@@ -14,6 +14,7 @@ import io.quorate.sql.algebra.BoundStatement.MergeBranch;
 import io.quorate.sql.algebra.BoundTable;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.Compiler;
 import io.quorate.sql.exec.Computed;
@@ -79,7 +80,8 @@ public final class Planner {
                 statement.returnsRows(),
                 statement instanceof BoundQuery query && query.locks(),
                 statement.columns(),
-                statement.parameterTypes());
+                statement.parameterTypes(),
+                TableAccess.of(statement));
     }
 
     /// Plans a statement for one run.

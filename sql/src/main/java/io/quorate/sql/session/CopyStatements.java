@@ -82,14 +82,33 @@ final class CopyStatements {
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute COPY FROM in a read-only transaction");
         }
-        Schema schema = transactions.schema();
-        TableDescriptor table = table(source.name(), schema);
-        while (table.writesBlocked()) {
-            services.ddl().awaitUnblocked(table);
-            schema = transactions.schema();
-            table = table(source.name(), schema);
+        services.schemas().refresh();
+        boolean isAlone = session.takeSyncExpected() && transactions.isFresh();
+        while (true) {
+            Schema schema = transactions.schema();
+            TableDescriptor table = table(source.name(), schema);
+            List<ColumnDescriptor> columns = columns(source, table);
+            List<@Nullable SqlType> types = new ArrayList<>();
+            columns.forEach(column -> types.add(column.type()));
+            PhysicalPlan plan =
+                    session.plan(
+                            Parser.parseStatement(Loader.insertSql(table, columns)), schema, types);
+            if (transactions.guard().awaitWritable(plan)) {
+                Transaction transaction =
+                        isAlone
+                                ? transactions.forLoad(schema, table)
+                                : transactions.forStatement(schema);
+                if (transactions.guard().admit(schema, plan, transaction)) {
+                    return new UtilityResult.CopyIn(
+                            new Loader(
+                                    table, columns, options, schema, plan, transaction, isAlone));
+                }
+                if (isAlone) {
+                    transactions.rollback();
+                }
+            }
+            Cancellation.check();
         }
-        return new UtilityResult.CopyIn(new Loader(table, columns(source, table), options, schema));
     }
 
     private UtilityResult to(UtilityStatement.Copy copy, CopyOptions options) {
@@ -97,14 +116,23 @@ final class CopyStatements {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
         }
-        Statement query =
-                switch (copy.source()) {
-                    case UtilityStatement.CopySource.Rows rows -> rows.statement();
-                    case UtilityStatement.CopySource.Table source -> selectOf(source);
-                };
-        Schema schema = transactions.schema();
-        PhysicalPlan plan = session.plan(query, schema, List.of());
-        return new UtilityResult.CopyOut(new Unloader(plan, options, schema));
+        while (true) {
+            Statement query =
+                    switch (copy.source()) {
+                        case UtilityStatement.CopySource.Rows rows -> rows.statement();
+                        case UtilityStatement.CopySource.Table source -> selectOf(source);
+                    };
+            Schema schema = transactions.schema();
+            PhysicalPlan plan = session.plan(query, schema, List.of());
+            if (transactions.guard().awaitWritable(plan)) {
+                Transaction transaction = transactions.forStatement(schema);
+                if (transactions.guard().admit(schema, plan, transaction)) {
+                    return new UtilityResult.CopyOut(
+                            new Unloader(plan, options, schema, transaction));
+                }
+            }
+            Cancellation.check();
+        }
     }
 
     private Statement selectOf(UtilityStatement.CopySource.Table source) {
@@ -218,24 +246,18 @@ final class CopyStatements {
                 TableDescriptor table,
                 List<ColumnDescriptor> columns,
                 CopyOptions options,
-                Schema schema) {
+                Schema schema,
+                PhysicalPlan plan,
+                Transaction transaction,
+                boolean isAlone) {
             this.table = table;
             this.columns = columns;
             this.schema = schema;
             this.options = options;
-            List<@Nullable SqlType> types = new ArrayList<>();
-            columns.forEach(column -> types.add(column.type()));
-            PhysicalPlan plan = session.plan(Parser.parseStatement(insertSql()), schema, types);
+            this.isAlone = isAlone;
             insert = new RepeatedInsert(plan);
-            isAlone = session.takeSyncExpected() && transactions.isFresh();
-            target =
-                    transactions.targetFor(
-                            table,
-                            isAlone
-                                    ? transactions.forLoad(schema, table)
-                                    : transactions.forStatement(schema));
+            target = transactions.targetFor(table, transaction);
             session.calls().beginStatement(schema);
-            plan.changedTables().forEach(each -> transactions.wrote(schema, each));
             decoder =
                     options.binary()
                             ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
@@ -277,7 +299,7 @@ final class CopyStatements {
             // The session fails the transaction, which takes the rows back.
         }
 
-        private String insertSql() {
+        static String insertSql(TableDescriptor table, List<ColumnDescriptor> columns) {
             StringBuilder sql = new StringBuilder("INSERT INTO ");
             sql.append(Identifiers.quote(table.schema()))
                     .append('.')
@@ -374,13 +396,12 @@ final class CopyStatements {
         private boolean endDue;
         private long rows;
 
-        Unloader(PhysicalPlan plan, CopyOptions options, Schema schema) {
+        Unloader(PhysicalPlan plan, CopyOptions options, Schema schema, Transaction transaction) {
             columns = plan.columns();
             encoder = new CopyEncoder(options, columns.stream().map(OutputColumn::name).toList());
             this.options = options;
             headerDue = options.header() || options.binary();
             endDue = options.binary();
-            Transaction transaction = transactions.forStatement(schema);
             session.calls().beginStatement(schema);
             execution = plan.start(context(transaction, new Object[0], schema));
         }

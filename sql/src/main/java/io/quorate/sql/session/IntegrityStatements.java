@@ -15,6 +15,7 @@ import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.integrity.TableCheck;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -44,11 +45,29 @@ final class IntegrityStatements {
         tables.forEach(table -> refusePending(table, schema));
         session.calls().beginStatement(schema);
         ExecutionContext context = statements.context(schema);
+        if (!transactions
+                .guard()
+                .admit(schema, withReferenced(tables, schema), List.of(), context.transaction())) {
+            return check(statement);
+        }
         TableCheck check = new TableCheck(context.transaction(), schema, session.format());
         for (TableDescriptor table : tables) {
             check.run(table, revalidation(table, schema).in(context));
         }
         return "ADMIN CHECK TABLE";
+    }
+
+    private static List<TableDescriptor> withReferenced(
+            List<TableDescriptor> tables, Schema schema) {
+        List<TableDescriptor> all = new ArrayList<>(tables);
+        for (TableDescriptor table : tables) {
+            for (ForeignKeyDescriptor key : table.foreignKeys()) {
+                all.add(
+                        Check.present(
+                                schema.table(key.referencedTable()), "a referenced table exists"));
+            }
+        }
+        return all;
     }
 
     /// A constraint need not hold while its deferred checks are pending.

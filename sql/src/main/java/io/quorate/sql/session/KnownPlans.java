@@ -43,7 +43,9 @@ final class KnownPlans {
     /// Where the plans are that fit this session now.
     private @Nullable PlanSpace space() {
         Schema schema = transactions.schema();
-        if (schema != services.schemas().schema() || !session.plansAsUsual()) {
+        if (schema != services.schemas().schema()
+                || !services.schemas().leases().isLeased(schema)
+                || !session.plansAsUsual()) {
             return null;
         }
         List<String> searchPath = session.searchPath();

@@ -7,7 +7,6 @@ import io.quorate.common.error.Retry;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.SchemaPin;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
@@ -120,23 +119,28 @@ final class RowPortal implements Portal {
     private void begin() {
         transactions.requireUsable();
         boolean mayRunAlone = session.takeSyncExpected() && transactions.isFresh();
-        Schema schema = unblockedSchema();
-        PhysicalPlan ready = planFor(schema);
+        services.schemas().refresh();
+        PhysicalPlan ready = planFor(transactions.schema());
         if (ready.writes() && transactions.isReadOnly()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + ready.kind() + " in a read-only transaction");
         }
         if (!ready.writes()) {
-            Transaction transaction = transactions.forStatement(schema);
-            calls.beginStatement(schema);
-            query = ready.start(context(transaction, schema, newWorkspace()));
+            Admitted admitted = admitInTransaction();
+            calls.beginStatement(admitted.schema());
+            query =
+                    plan().start(
+                                    context(
+                                            admitted.transaction(),
+                                            admitted.schema(),
+                                            newWorkspace()));
         } else if (mayRunAlone
                 && ready.changedTables().stream().noneMatch(transactions.temporary()::has)) {
             changeAlone();
             isCommitted = true;
         } else {
-            changeInTransaction(schema, ready);
+            changeInTransaction();
         }
     }
 
@@ -154,39 +158,49 @@ final class RowPortal implements Portal {
     /// The schema to bind against; where the statement writes to a table that is being changed, the
     /// one after the change.
     private Schema unblockedSchema() {
-        Schema schema = transactions.schema();
-        for (int attempt = 0; attempt < TRIES; attempt++) {
-            PhysicalPlan candidate = planFor(schema);
-            TableDescriptor blocked = null;
-            for (TableDescriptor table : candidate.changedTables()) {
-                blocked = table.writesBlocked() ? table : blocked;
-            }
-            if (blocked == null) {
+        while (true) {
+            Schema schema = transactions.schema();
+            if (transactions.guard().awaitWritable(planFor(schema))) {
                 return schema;
             }
-            services.ddl().awaitUnblocked(blocked);
-            schema = transactions.schema();
+            Cancellation.check();
         }
-        throw new QuorateException(
-                ErrorCode.LOCK_NOT_AVAILABLE, "the table's schema changes without end; try again");
+    }
+
+    private record Admitted(Schema schema, Transaction transaction) {}
+
+    /// Begins a statement in the session's transaction, with a plan that is valid at its snapshot.
+    private Admitted admitInTransaction() {
+        while (true) {
+            Schema schema = unblockedSchema();
+            Transaction transaction = transactions.forStatement(schema);
+            if (transactions.guard().admit(schema, planFor(schema), transaction)) {
+                return new Admitted(schema, transaction);
+            }
+            Cancellation.check();
+        }
     }
 
     /// Runs the statement in a transaction of its own, again if it meets a conflict.
     private void changeAlone() {
+        SchemaGuard guard = transactions.guard();
         for (int attempt = 0; ; attempt++) {
             Schema schema = unblockedSchema();
             PhysicalPlan ready = planFor(schema);
             LockMode mode =
-                    attempt < OPTIMISTIC_TRIES || transactions.lockMode() == LockMode.OPTIMISTIC
+                    attempt < OPTIMISTIC_TRIES && !ready.access().locksRows()
                             ? LockMode.OPTIMISTIC
-                            : LockMode.PESSIMISTIC;
-            SchemaPin pin = services.schemas().pin(schema);
+                            : transactions.lockMode();
             Transaction transaction = transactions.alone(mode);
             try {
-                ready.changedTables().forEach(pin::wrote);
+                // Every commit needs this timestamp; drawn now, it also validates the lease.
+                transaction.readTimestamp();
+                if (!guard.admit(schema, ready, transaction)) {
+                    throw SchemaPin.schemaChanged();
+                }
                 calls.beginStatement(schema, transaction);
                 carryOut(ready, context(transaction, schema, newWorkspace()));
-                transaction.commit(() -> services.schemas().maxCommit(pin));
+                guard.commit(transaction);
                 return;
             } catch (QuorateException error) {
                 transaction.rollback();
@@ -197,26 +211,28 @@ final class RowPortal implements Portal {
                 transaction.rollback();
                 throw broken;
             } finally {
-                services.schemas().unpin(pin);
+                guard.end();
             }
         }
     }
 
     /// Runs the statement in the session's transaction; at READ COMMITTED again on a newer snapshot if
     /// it meets a newer row.
-    private void changeInTransaction(Schema schema, PhysicalPlan ready) {
-        Transaction transaction = transactions.forStatement(schema);
-        calls.beginStatement(schema);
-        ready.changedTables().forEach(table -> transactions.wrote(schema, table));
+    private void changeInTransaction() {
+        Admitted admitted = admitInTransaction();
+        calls.beginStatement(admitted.schema());
         for (int attempt = 0; ; attempt++) {
             try {
-                carryOut(ready, context(transaction, schema, newWorkspace()));
+                carryOut(
+                        plan(), context(admitted.transaction(), admitted.schema(), newWorkspace()));
                 return;
             } catch (QuorateException error) {
                 if (error.code() != ErrorCode.NEWER_ROW || attempt + 1 >= TRIES) {
                     throw error;
                 }
-                transaction.restartStatement();
+                admitted.transaction().restartStatement();
+                admitted = admitInTransaction();
+                calls.see(admitted.schema());
             }
         }
     }

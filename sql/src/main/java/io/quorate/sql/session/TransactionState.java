@@ -8,13 +8,11 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.RowTarget;
 import io.quorate.sql.ddl.SchemaManager;
-import io.quorate.sql.ddl.SchemaPin;
 import io.quorate.sql.ddl.SchemaTransaction;
 import io.quorate.sql.ddl.TemporaryObjects;
 import io.quorate.sql.exec.DeferredDuties;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.session.setting.Settings;
-import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
@@ -40,14 +38,14 @@ final class TransactionState {
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final DeferredDuties deferred = new DeferredDuties();
     private final TemporaryObjects temporary;
+    private final SchemaGuard guard;
     private boolean explicit;
     private boolean implicit;
     private boolean failed;
     private boolean firstStatement;
     private @Nullable Transaction transaction;
     private @Nullable SchemaTransaction changes;
-    private @Nullable SchemaPin pin;
-    private @Nullable Schema schemaAtStart;
+
     private int hiddenRows;
     private long number;
 
@@ -72,6 +70,7 @@ final class TransactionState {
         this.manager = manager;
         this.schemas = schemas;
         this.settings = settings;
+        this.guard = new SchemaGuard(this, schemas, settings);
     }
 
     TransactionStatus status() {
@@ -112,11 +111,17 @@ final class TransactionState {
         if (own != null && own.isOpen()) {
             return own.known();
         }
-        Schema fixed = schemaAtStart;
-        if (fixed != null && transaction != null && isolation() == Isolation.REPEATABLE_READ) {
-            return temporary.over(fixed);
+        return temporary.over(guard.schema());
+    }
+
+    SchemaGuard guard() {
+        return guard;
+    }
+
+    private void beginWith(Schema bound) {
+        if (isolation() == Isolation.REPEATABLE_READ) {
+            guard.fix(temporary.under(bound));
         }
-        return temporary.over(schemas.schema());
     }
 
     /// The transaction for a statement bound against `bound`, with a snapshot not older than that
@@ -127,7 +132,7 @@ final class TransactionState {
             startImplicit();
             open = manager.begin(options(false, lockMode()));
             transaction = open;
-            schemaAtStart = temporary.under(bound);
+            beginWith(bound);
             firstStatement = true;
         }
         if (!firstStatement) {
@@ -145,7 +150,7 @@ final class TransactionState {
         LockMode mode = table.isCheckedByItself() ? LockMode.OPTIMISTIC : lockMode();
         Transaction begun = manager.begin(options(false, mode));
         transaction = begun;
-        schemaAtStart = temporary.under(bound);
+        beginWith(bound);
         firstStatement = false;
         return begun;
     }
@@ -170,28 +175,16 @@ final class TransactionState {
         return settings.forStatements().isReadOnly();
     }
 
-    /// The transaction writes to a table as `bound` has it.
-    void wrote(Schema bound, TableDescriptor table) {
-        if (temporary.wrote(table) || changesSchema()) {
-            return;
-        }
-        SchemaPin held = pin;
-        if (held == null) {
-            held = schemas.pin(bound);
-            pin = held;
-        }
-        held.wrote(table);
-    }
-
     /// The schema changes of this transaction.
     SchemaTransaction changes() {
         SchemaTransaction own = changes;
         if (own == null) {
             own =
                     new SchemaTransaction(
-                            schemas, forStatement(schema()), isolation(), temporary, () -> pin);
+                            schemas, forStatement(schema()), isolation(), temporary, guard::pin);
             changes = own;
         }
+        own.limitWaits(settings.forStatements().lockTimeoutMillis());
         return own;
     }
 
@@ -304,7 +297,7 @@ final class TransactionState {
                 if (own != null) {
                     own.beforeCommit();
                 }
-                open.commit(this::maxCommit);
+                guard.commit(open);
             }
         } catch (QuorateException refused) {
             rollback();
@@ -343,7 +336,7 @@ final class TransactionState {
             SchemaTransaction own = changes;
             transaction = null;
             changes = null;
-            unpin();
+            guard.end();
             open.rollback();
             if (own != null) {
                 own.afterRollback();
@@ -351,16 +344,11 @@ final class TransactionState {
         }
     }
 
-    private Timestamp maxCommit() {
-        SchemaPin held = pin;
-        return held == null || changesSchema() ? Timestamp.MAX : schemas.maxCommit(held);
-    }
-
     private void forget(boolean committed) {
         number++;
         transaction = null;
         changes = null;
-        schemaAtStart = null;
+
         savepoints.clear();
         deferred.clear();
         temporary.end(committed);
@@ -368,17 +356,9 @@ final class TransactionState {
         implicit = false;
         failed = false;
         hiddenRows = 0;
-        unpin();
+        guard.end();
         cursors.endTransaction(committed);
         settings.endTransaction(committed);
-    }
-
-    private void unpin() {
-        SchemaPin held = pin;
-        pin = null;
-        if (held != null) {
-            schemas.unpin(held);
-        }
     }
 
     private void startImplicit() {

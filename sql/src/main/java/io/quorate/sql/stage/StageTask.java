@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.exec.JoinKeys;
@@ -85,7 +86,13 @@ final class StageTask implements StageCodec.Origins {
         RowHash hash = new RowHash(work.keys(), work.keyTypes());
         PhysicalPlan plan =
                 new PhysicalPlan(
-                        PhysicalPlan.Kind.SELECT, work.plan(), true, false, List.of(), List.of());
+                        PhysicalPlan.Kind.SELECT,
+                        work.plan(),
+                        true,
+                        false,
+                        List.of(),
+                        List.of(),
+                        TableAccess.NONE);
         ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
         try (Execution rows = plan.start(context)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {

@@ -108,6 +108,10 @@ public interface Transaction {
     /// Takes back the writes since the savepoint. Locks stay until the end.
     void rollbackTo(int savepoint);
 
+    /// Declares that `parent` is blocked until this transaction ends, so that deadlock detection counts
+    /// this one's lock waits as the parent's. This one must hold no lock while it waits.
+    default void waitOnBehalfOf(Transaction parent) {}
+
     /// True if there is anything to commit.
     boolean hasWrites();
 

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionRequest;
@@ -26,6 +27,8 @@ public final class Committer {
 
     /// Clean-up is tried for that long; what is left then is settled by whoever meets it.
     private static final long CLEAN_UP_NANOS = 30_000_000_000L;
+
+    private static final long RELEASE_WAIT_NANOS = 250_000_000L;
 
     private final RegionCalls calls;
     private final Env env;
@@ -106,21 +109,23 @@ public final class Committer {
         }
     }
 
-    /// Gives back the locks of a transaction that prewrote nothing, in the background.
+    /// Gives back the locks of a transaction that prewrote nothing. Waits briefly, so that the
+    /// client's next NOWAIT or SKIP LOCKED does not meet them; a slow release goes on in the background.
     public void giveBackLocks(Timestamp start, Timestamp forUpdate, List<ByteSlice> keys) {
         keepAlive.forget(start);
         if (keys.isEmpty()) {
             return;
         }
         inBackground(
-                "give-back-locks",
-                () ->
-                        calls.deliver(
-                                keys,
-                                CLEAN_UP_NANOS,
-                                (header, batch) ->
-                                        new RegionRequest.PessimisticRollback(
-                                                header, batch, start, forUpdate)));
+                        "give-back-locks",
+                        () ->
+                                calls.deliver(
+                                        keys,
+                                        CLEAN_UP_NANOS,
+                                        (header, batch) ->
+                                                new RegionRequest.PessimisticRollback(
+                                                        header, batch, start, forUpdate)))
+                .await(env, RELEASE_WAIT_NANOS);
     }
 
     /// Rolls back what was prewritten, the primary first: its record decides.
@@ -158,7 +163,8 @@ public final class Committer {
         Delivery run();
     }
 
-    private void inBackground(String name, CleanUp work) {
+    private Promise<Boolean> inBackground(String name, CleanUp work) {
+        Promise<Boolean> ended = new Promise<>();
         env.tasks()
                 .start(
                         name,
@@ -171,7 +177,10 @@ public final class Committer {
                                 }
                             } catch (QuorateException unreachable) {
                                 log.info("left to others task={}", name, unreachable);
+                            } finally {
+                                ended.complete(true);
                             }
                         });
+        return ended;
     }
 }

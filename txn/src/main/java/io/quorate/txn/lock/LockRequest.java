@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// How keys are to be locked.
 ///
+/// @param waiter the transaction that deadlock detection sees waiting
 /// @param forUpdate a key with a newer version is refused, unless `newest`
 /// @param newest locks whatever version is there, and nothing where there is none; for a single key
 /// @param rerunHelps whether the statement may run again on a newer snapshot after that
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param duplicate the error for a key that exists; null where keys may exist
 public record LockRequest(
         Timestamp start,
+        Timestamp waiter,
         Timestamp forUpdate,
         boolean newest,
         boolean rerunHelps,

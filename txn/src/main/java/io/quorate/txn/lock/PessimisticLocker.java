@@ -11,6 +11,7 @@ import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
@@ -56,7 +57,7 @@ public final class PessimisticLocker {
                 !request.newest() || keys.size() == 1,
                 "the newest version is asked for one key at a time, else the primary may be absent");
         try (LockWait wait =
-                new LockWait(calls.env(), detector, request.start(), request.timeoutMillis())) {
+                new LockWait(calls.env(), detector, request.waiter(), request.timeoutMillis())) {
             Locking locking = new Locking(table, request, wait);
             locking.enqueue(keys);
             while (!locking.open.isEmpty()) {
@@ -215,8 +216,14 @@ public final class PessimisticLocker {
             switch (error) {
                 case KeyError.Locked(LockInfo lock) -> blocked(part, lock);
                 case KeyError.WaitTimeout(LockInfo lock) -> blocked(part, lock);
-                case KeyError.WriteConflict(ByteSlice key, _, _) ->
+                case KeyError.WriteConflict(ByteSlice key, _, _) -> {
+                    if (request.waitPolicy() != WaitPolicy.SKIP_LOCKED || !request.rerunHelps()) {
                         throw Conflicts.newerRow(key, request.rerunHelps());
+                    }
+                    // Its writer held it during this statement. Restarting instead
+                    // would let busy queue workers starve each other.
+                    skip(part, key);
+                }
                 case KeyError.AlreadyExists(ByteSlice key) ->
                         throw Check.present(request.duplicate(), "only an insert finds what exists")
                                 .apply(key);
@@ -241,21 +248,23 @@ public final class PessimisticLocker {
             }
             switch (request.waitPolicy()) {
                 case NOWAIT -> throw LockWait.notAvailable(lock, "NOWAIT was asked for");
-                case SKIP_LOCKED -> {
-                    rows.put(lock.key(), new LockedRow(true, null));
-                    List<ByteSlice> rest = new ArrayList<>(part.keys());
-                    boolean removed = rest.remove(lock.key());
-                    Check.that(removed, "a region names one of the keys it was asked to lock");
-                    if (!rest.isEmpty()) {
-                        open.addFirst(new Part(rest, 0, part.unanswered()));
-                    }
-                }
+                case SKIP_LOCKED -> skip(part, lock.key());
                 case WAIT ->
                         open.addFirst(
                                 new Part(
                                         part.keys(),
                                         wait.nextSliceMillis(lock),
                                         part.unanswered()));
+            }
+        }
+
+        private void skip(Part part, ByteSlice key) {
+            rows.put(key, new LockedRow(true, null));
+            List<ByteSlice> rest = new ArrayList<>(part.keys());
+            boolean removed = rest.remove(key);
+            Check.that(removed, "a region names one of the keys it was asked to lock");
+            if (!rest.isEmpty()) {
+                open.addFirst(new Part(rest, 0, part.unanswered()));
             }
         }
 

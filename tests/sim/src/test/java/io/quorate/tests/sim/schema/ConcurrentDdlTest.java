@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,5 +61,64 @@ class ConcurrentDdlTest {
         var alter = b.startBlocked("ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES u");
         a.run("ALTER TABLE u ADD w int; COMMIT");
         assertThat(cluster.promptly(alter)).isEqualTo("ERROR 23503");
+    }
+
+    @Test
+    void aRepeatableReadSnapshotComesWithItsOwnSchema() {
+        a.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SAVEPOINT s");
+        b.run("BEGIN; TRUNCATE u; INSERT INTO u VALUES (2); UPDATE t SET v = 2; COMMIT");
+        assertThat(a.query("SELECT v, (SELECT id FROM u) FROM t")).isEqualTo("2|2");
+    }
+
+    @Test
+    void aWriterThatASchemaChangeWaitsForGoesOnWriting() {
+        a.run("BEGIN; INSERT INTO t VALUES (5, 10)");
+        var alter = b.startBlocked("ALTER TABLE t ALTER v TYPE text");
+        assertThat(cluster.promptly(a.start("INSERT INTO t VALUES (6, 12); COMMIT"))).isEmpty();
+        assertThat(cluster.promptly(alter)).isEmpty();
+        assertThat(c.query("SELECT * FROM t")).isEqualTo("1|1 5|10 6|12");
+    }
+
+    @Test
+    void aSchemaChangeWritesToATableThatAnotherOneBlocked() {
+        c.run("BEGIN; INSERT INTO t VALUES (5, 10)");
+        var alter = b.startBlocked("ALTER TABLE t ALTER v TYPE text");
+        var write =
+                a.startBlocked(
+                        "BEGIN; CREATE TABLE w (id int); INSERT INTO t VALUES (6, 12); COMMIT");
+        c.run("COMMIT");
+        assertThat(cluster.promptly(write)).isEmpty();
+        assertThat(cluster.promptly(alter)).isEmpty();
+        assertThat(c.query("SELECT * FROM t")).isEqualTo("1|1 5|10 6|12");
+    }
+
+    @Test
+    void aDeadlockOfARowLockAndASchemaChangeIsDetected() {
+        a.run("BEGIN; TRUNCATE u");
+        b.run("BEGIN; UPDATE t SET v = 2");
+        var insert = b.startBlocked("INSERT INTO u VALUES (2)");
+        var update = a.start("UPDATE t SET v = 3");
+        assertThat(List.of(cluster.promptly(insert), cluster.promptly(update)))
+                .containsExactlyInAnyOrder("", "ERROR 40P01");
+    }
+
+    @Test
+    void aWriteWaitsForTheTableThatReplacesADroppedOne() {
+        a.run("BEGIN; DROP TABLE u; CREATE TABLE u (id int PRIMARY KEY)");
+        var insert = b.startBlocked("INSERT INTO u VALUES (2)");
+        a.run("COMMIT");
+        assertThat(cluster.promptly(insert)).isEmpty();
+        assertThat(c.query("SELECT * FROM u")).isEqualTo("2");
+    }
+
+    @Test
+    void lockTimeoutBoundsWaitsBetweenWritersAndSchemaChanges() {
+        b.run("SET lock_timeout = '200ms'");
+        a.run("BEGIN; TRUNCATE u");
+        assertThat(cluster.promptly(b.start("INSERT INTO u VALUES (2)"))).isEqualTo("ERROR 55P03");
+        assertThat(cluster.promptly(b.start("TRUNCATE u"))).isEqualTo("ERROR 55P03");
+        a.run("COMMIT; BEGIN; INSERT INTO t VALUES (5, 10)");
+        assertThat(cluster.promptly(b.start("TRUNCATE t"))).isEqualTo("ERROR 55P03");
+        a.run("COMMIT; INSERT INTO t VALUES (6, 12)");
     }
 }

@@ -36,6 +36,9 @@ final class Scenario implements AutoCloseable {
 
     /// Moves the leader of the first region, which holds everything until it is split.
     void moveLeaderTo(int target) {
+        for (int second = 0; second < 60 && !cluster.isWhole(); second++) {
+            world.runFor(Duration.ofSeconds(1));
+        }
         Cluster.Node node = cluster.node(new NodeId(target));
         world.run(
                 node.env(),
@@ -47,7 +50,7 @@ final class Scenario implements AutoCloseable {
                                         header ->
                                                 new RegionRequest.TransferLeader(
                                                         header, new NodeId(target))));
-        world.runFor(Duration.ofSeconds(1));
+        world.runFor(Duration.ofSeconds(10));
     }
 
     /// The result of statements that must not have to wait for a schema lease to expire.

@@ -1,0 +1,92 @@
+package io.quorate.sql.algebra;
+
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.BoundStatement.MergeAction;
+import io.quorate.sql.catalog.TableDescriptor;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// How a statement reads stored tables, its subqueries and common table expressions included.
+///
+/// @param locksRows whether it has a locking clause such as FOR UPDATE
+public record TableAccess(List<TableDescriptor> scanned, boolean locksRows) {
+    public static final TableAccess NONE = new TableAccess(List.of(), false);
+
+    public static TableAccess of(BoundStatement statement) {
+        Collector found = new Collector();
+        found.statement(statement);
+        return new TableAccess(List.copyOf(found.scanned.values()), found.locksRows);
+    }
+
+    private static final class Collector {
+        private final Map<Long, TableDescriptor> scanned = new TreeMap<>();
+        private boolean locksRows;
+
+        void statement(BoundStatement statement) {
+            switch (statement) {
+                case BoundStatement.BoundQuery query -> relation(query.rel());
+                case BoundStatement.BoundInsert insert -> {
+                    change(insert.with(), insert.source(), insert.returning());
+                    if (insert.conflict() != null) {
+                        assignments(insert.conflict().assignments());
+                        expression(insert.conflict().where());
+                    }
+                }
+                case BoundStatement.BoundUpdate update -> {
+                    change(update.with(), update.source(), update.returning());
+                    assignments(update.assignments());
+                }
+                case BoundStatement.BoundDelete delete ->
+                        change(delete.with(), delete.source(), delete.returning());
+                case BoundStatement.BoundMerge merge -> {
+                    change(merge.with(), merge.source(), List.of());
+                    merge.branches().forEach(this::branch);
+                }
+            }
+        }
+
+        private void change(List<Rel.CommonTable> with, Rel source, List<Expr> returning) {
+            with.forEach(table -> relation(table.rel()));
+            relation(source);
+            returning.forEach(this::expression);
+        }
+
+        private void branch(BoundStatement.MergeBranch branch) {
+            expression(branch.condition());
+            switch (branch.action()) {
+                case MergeAction.Update update -> assignments(update.assignments());
+                case MergeAction.Insert insert -> insert.row().forEach(this::expression);
+                case MergeAction.Delete _, MergeAction.Nothing _ -> {}
+            }
+        }
+
+        private void assignments(List<Assignment> assignments) {
+            assignments.forEach(each -> expression(each.value()));
+        }
+
+        private void expression(@Nullable Expr expr) {
+            if (expr instanceof Expr.Subquery subquery) {
+                relation(subquery.query());
+            }
+            if (expr != null) {
+                expr.children().forEach(this::expression);
+            }
+        }
+
+        private void relation(Rel root) {
+            Rels.walk(root, this::visit);
+        }
+
+        private void visit(Rel rel) {
+            locksRows |= rel instanceof Rel.LockRows;
+            if (rel instanceof Rel.Change change) {
+                statement(change.statement());
+            }
+            if (rel instanceof Rel.Scan scan && scan.relation() instanceof TableDescriptor table) {
+                scanned.put(table.oid(), table);
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// FOR UPDATE in autocommit statements and across the loss of a leader.
+class RowLocksTest {
+    private static final String NEXT_JOB =
+            "SELECT id FROM job WHERE NOT taken ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED";
+
+    private final Scenario cluster = new Scenario();
+    private final Scenario.Connection a = cluster.connect(1);
+    private final Scenario.Connection b = cluster.connect(2);
+
+    RowLocksTest() {
+        a.run("CREATE TABLE job (id int PRIMARY KEY, taken bool DEFAULT false)");
+        a.run("INSERT INTO job SELECT generate_series(1, 40)");
+        cluster.moveLeaderTo(3);
+        a.run("BEGIN; SELECT * FROM job WHERE id = 1 FOR UPDATE");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void aLostLockThatNobodyUsedIsHarmless() {
+        cluster.machine(3).kill();
+        b.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM job");
+        a.run("COMMIT");
+        assertThat(b.query("UPDATE job SET taken = true WHERE id = 1; COMMIT")).isEmpty();
+    }
+
+    @Test
+    void autocommitStatementsRespectLocksAndReleaseTheirOwn() {
+        for (int i = 0; i < 10; i++) {
+            assertThat(b.query(NEXT_JOB)).isEqualTo("2");
+        }
+        assertThat(b.query("SELECT * FROM job WHERE id = 1 FOR UPDATE NOWAIT"))
+                .isEqualTo("ERROR 55P03");
+        var waiting = b.startBlocked("SELECT * FROM job WHERE id = 1 FOR UPDATE");
+        a.run("UPDATE job SET taken = true WHERE id = 1; COMMIT");
+        assertThat(cluster.promptly(waiting)).isEqualTo("1|true");
+    }
+
+    @Test
+    void concurrentWorkersClaimDifferentJobsWithoutWaiting() {
+        List<String> forms =
+                List.of(
+                        "UPDATE job SET taken = true WHERE id = (%s) RETURNING id",
+                        "WITH j AS (%s) UPDATE job SET taken = true FROM j WHERE job.id = j.id RETURNING j.id",
+                        "DELETE FROM job WHERE id IN (%s) RETURNING id",
+                        "WITH d AS (DELETE FROM job WHERE id = (%s) RETURNING id) SELECT * FROM d");
+        List<Scenario.Connection> workers = new ArrayList<>();
+        for (int i = 0; i < 24; i++) {
+            workers.add(cluster.connect(1 + i % 3));
+        }
+        List<Promise<String>> claims = new ArrayList<>();
+        for (var worker : workers) {
+            claims.add(worker.start(forms.get(claims.size() % forms.size()).formatted(NEXT_JOB)));
+        }
+        assertThat(claims.stream().map(cluster::promptly).map(Integer::valueOf))
+                .doesNotHaveDuplicates()
+                .allMatch(id -> id >= 2 && id <= 25);
+    }
+}
