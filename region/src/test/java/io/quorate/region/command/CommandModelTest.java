@@ -45,9 +45,13 @@ class CommandModelTest {
     @Test
     void noReadChangesAndNoUpdateIsLost() {
         int committed = 0;
+        int collecting = 0;
         for (long seed = 1; seed <= 150; seed++) {
-            committed += new World(seed).run();
+            World world = new World(seed);
+            committed += world.run();
+            collecting += world.deleted > 0 ? 1 : 0;
         }
+        assertThat(collecting).as("runs in which old versions were deleted").isGreaterThan(100);
         assertThat(committed).as("transactions that committed at all").isGreaterThan(1_000);
     }
 
@@ -396,7 +400,7 @@ class CommandModelTest {
             for (Read old : List.copyOf(readOrder)) {
                 read(old.key(), old.at());
             }
-            assertThat(deleted).as("garbage, %s", where()).isNotNegative();
+
             return committed;
         }
 
