@@ -6,321 +6,200 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
-/// Roots, exponentials, logarithms and powers of numeric, rounded to the scales that PostgreSQL
-/// chooses (16 significant digits or what the arguments show, whichever is longer).
+/// Roots, exponentials, logarithms and powers of numeric.
+///
+/// A result shows about 16 significant digits, and no fewer places than its arguments. Clients see that scale,
+/// so the magnitudes from which it follows, the limits and the errors agree with PostgreSQL 15's. The digits
+/// come from [FixedPoint] and `BigDecimal`; NaN and the infinities follow IEEE 754.
 public final class NumericMath {
-    private static final double LOG10_E = 0.434294481903252;
-    private static final double LN_10 = 2.302585092994046;
+    private static final double LN_10 = Math.log(10);
 
-    private static final BigDecimal FOUR = BigDecimal.valueOf(4);
+    /// Digits computed beyond those that are shown.
+    private static final int GUARD_DIGITS = 24;
 
-    /// Digits beyond the wanted ones in which intermediate results are computed.
-    private static final int GUARD_DIGITS = 12;
-
-    private static final int EXPONENT_MAX = Numeric.RESULT_SCALE_MAX * 3;
+    /// e^x overflows from this x on, and is zero from its negation down.
+    private static final BigDecimal EXP_LIMIT = BigDecimal.valueOf(6_000);
 
     private NumericMath() {}
 
     /// 2201F for a negative number.
-    public static Numeric sqrt(Numeric argument) {
-        if (argument.signum() < 0) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_ARGUMENT_FOR_POWER_FUNCTION,
-                    "cannot take square root of a negative number");
+    public static Numeric sqrt(Numeric x) {
+        if (x.signum() < 0) {
+            throw invalidPower("cannot take square root of a negative number");
         }
-        if (!argument.isFinite()) {
-            return argument;
+        if (!x.isFinite()) {
+            return x;
         }
-        BigDecimal value = argument.toBigDecimal();
-        int weight = Numeric.weight(value);
-        int digitsBefore = weight >= 0 ? weight * 4 / 2 + 1 : 1 - (1 - weight * 4) / 2;
-        int scale =
-                Numeric.displayScale(
-                        Math.max(Numeric.SIGNIFICANT_DIGITS_MIN - digitsBefore, value.scale()));
-        return Numeric.of(sqrt(value, scale));
+        BigDecimal value = x.toBigDecimal();
+        return Numeric.of(sqrt(value, scaleFor(2 * Numeric.weight(value) + 1, x.scale())));
     }
 
     /// The root rounded to a scale, and only once: half of twice the root, both as whole numbers.
     public static BigDecimal sqrt(BigDecimal value, int scale) {
-        BigInteger twice = value.multiply(FOUR).movePointRight(2 * scale).toBigInteger().sqrt();
+        BigInteger twice =
+                value.multiply(BigDecimal.valueOf(4))
+                        .movePointRight(2 * scale)
+                        .toBigInteger()
+                        .sqrt();
         return new BigDecimal(twice.add(BigInteger.ONE).shiftRight(1), scale);
     }
 
-    public static Numeric exp(Numeric argument) {
-        if (!argument.isFinite()) {
-            return argument.signum() < 0 ? Numeric.ZERO : argument;
-        }
-        BigDecimal value = argument.toBigDecimal();
-        double weight =
-                Math.clamp(
-                        value.doubleValue() * LOG10_E,
-                        -Numeric.RESULT_SCALE_MAX,
-                        Numeric.RESULT_SCALE_MAX);
-        int scale =
-                Numeric.displayScale(
-                        Math.max(Numeric.SIGNIFICANT_DIGITS_MIN - (int) weight, value.scale()));
-        return Numeric.of(exp(value, scale));
+    public static Numeric exp(Numeric x) {
+        return x.isFinite() ? exp(x.toBigDecimal(), x.scale()) : Numeric.of(Math.exp(x.toDouble()));
     }
 
     /// 2201E for zero and below.
-    public static Numeric ln(Numeric argument) {
-        requireLogarithm(argument);
-        if (!argument.isFinite()) {
-            return argument;
+    public static Numeric ln(Numeric x) {
+        requirePositive(x);
+        if (!x.isFinite()) {
+            return x;
         }
-        BigDecimal value = argument.toBigDecimal();
-        int scale =
-                Numeric.displayScale(
-                        Math.max(Numeric.SIGNIFICANT_DIGITS_MIN - lnWeight(value), value.scale()));
-        return Numeric.of(ln(value, scale));
+        int scale = scaleFor(magnitudeOfLn(x), x.scale());
+        return rounded(FixedPoint.ln(x.toBigDecimal(), scale + GUARD_DIGITS), scale);
     }
 
-    /// The logarithm of `argument` to a base.
-    public static Numeric log(Numeric base, Numeric argument) {
-        if (base.isNaN() || argument.isNaN()) {
+    public static Numeric log(Numeric base, Numeric x) {
+        if (base.isNaN() || x.isNaN()) {
             return Numeric.NAN;
         }
-        requireLogarithm(base);
-        requireLogarithm(argument);
-        if (!base.isFinite()) {
-            return argument.isFinite() ? Numeric.ZERO : Numeric.NAN;
+        requirePositive(base);
+        requirePositive(x);
+        if (base.isInfinite() || x.isInfinite()) {
+            return x.divide(base);
         }
-        if (!argument.isFinite()) {
-            return argument;
-        }
-        BigDecimal baseValue = base.toBigDecimal();
-        BigDecimal value = argument.toBigDecimal();
-        int weight = lnWeight(value) - lnWeight(baseValue);
-        int scale = Math.max(Numeric.SIGNIFICANT_DIGITS_MIN - weight, baseValue.scale());
-        scale = Numeric.displayScale(Math.max(scale, value.scale()));
-        int working = scale + Math.abs(weight) + 2 * GUARD_DIGITS + Math.abs(lnWeight(baseValue));
-        return Numeric.of(Numeric.divide(ln(value, working), ln(baseValue, working), scale));
+        int ofBase = magnitudeOfLn(base);
+        int magnitude = magnitudeOfLn(x) - ofBase;
+        int scale = scaleFor(magnitude, Math.max(base.scale(), x.scale()));
+        int places = scale + Math.abs(magnitude) + Math.abs(ofBase) + GUARD_DIGITS;
+        return Numeric.of(
+                Numeric.divide(
+                        FixedPoint.ln(x.toBigDecimal(), places),
+                        FixedPoint.ln(base.toBigDecimal(), places),
+                        scale));
     }
 
     /// 2201F where the result is not a real number.
     public static Numeric power(Numeric base, Numeric exponent) {
+        if (base.equals(Numeric.ZERO) && exponent.signum() < 0) {
+            throw invalidPower("zero raised to a negative power is undefined");
+        }
+        BigInteger whole = asInteger(exponent);
+        if (base.signum() < 0 && exponent.isFinite() && whole == null) {
+            throw invalidPower(
+                    "a negative number raised to a non-integer power yields a complex result");
+        }
+        if (exponent.isNaN()) {
+            return base.equals(Numeric.ONE) ? Numeric.ONE : Numeric.NAN;
+        }
+        Numeric size;
         if (!base.isFinite() || !exponent.isFinite()) {
-            return powerSpecial(base, exponent);
+            size = limitOfPower(base.abs(), exponent);
+        } else if (whole != null && whole.bitLength() < Integer.SIZE) {
+            size = integerPower(base.toBigDecimal().abs(), whole.intValue());
+        } else {
+            size = realPower(base.toBigDecimal().abs(), exponent.toBigDecimal());
         }
-        BigDecimal exponentValue = exponent.toBigDecimal();
-        boolean wholeExponent = exponentValue.stripTrailingZeros().scale() <= 0;
-        if (base.signum() == 0 && exponent.signum() < 0) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_ARGUMENT_FOR_POWER_FUNCTION,
-                    "zero raised to a negative power is undefined");
-        }
-        if (base.signum() < 0 && !wholeExponent) {
-            throw complexPower();
-        }
-        if (wholeExponent && exponentValue.abs().compareTo(BigDecimal.valueOf(1L << 31)) < 0) {
-            return Numeric.of(powerWhole(base.toBigDecimal(), exponentValue.intValueExact()));
-        }
-        return Numeric.of(powerReal(base.toBigDecimal(), exponentValue));
+        return base.signum() < 0 && whole != null && whole.testBit(0) ? size.negate() : size;
     }
 
-    private static BigDecimal powerWhole(BigDecimal base, int exponent) {
-        int scale = Numeric.displayScale(Math.max(Numeric.SIGNIFICANT_DIGITS_MIN, base.scale()));
-        if (exponent == 0) {
-            return BigDecimal.ONE.setScale(scale);
-        }
-        if (base.signum() == 0) {
-            return BigDecimal.ZERO.setScale(scale);
-        }
-        // The number of digits before the point of the result, for overflow and precision.
-        double digits = exponent * log10(base.abs());
-        if (digits > Numeric.INTEGER_DIGITS_MAX) {
-            throw Numeric.overflow();
-        }
-        if (digits + 1 < -scale) {
-            return BigDecimal.ZERO.setScale(scale);
-        }
-        int precision = Math.max(1, scale + (int) digits + 2) + GUARD_DIGITS + bits(exponent);
-        MathContext context = new MathContext(precision, RoundingMode.HALF_EVEN);
-        BigDecimal result = powerBySquares(base, Math.abs((long) exponent), context);
-        if (exponent < 0) {
-            result = BigDecimal.ONE.divide(result, context);
-        }
-        return result.setScale(scale, RoundingMode.HALF_UP);
+    private static @Nullable BigInteger asInteger(Numeric x) {
+        return x.isFinite() && x.equals(x.round(0, RoundingMode.DOWN))
+                ? x.toBigDecimal().toBigInteger()
+                : null;
     }
 
-    /// `BigDecimal.pow(int, MathContext)` stops at 999,999,999.
-    private static BigDecimal powerBySquares(BigDecimal base, long exponent, MathContext context) {
-        BigDecimal result = BigDecimal.ONE;
-        BigDecimal square = base;
-        for (long rest = exponent; rest > 0; rest >>= 1) {
-            if ((rest & 1) == 1) {
-                result = result.multiply(square, context);
-            }
-            if (rest > 1) {
-                square = square.multiply(square, context);
-            }
-        }
-        return result;
-    }
-
-    private static BigDecimal powerReal(BigDecimal base, BigDecimal exponent) {
-        if (base.signum() == 0) {
-            return BigDecimal.ZERO.setScale(Numeric.SIGNIFICANT_DIGITS_MIN);
-        }
-        if (base.signum() < 0) {
-            // A whole exponent beyond 31 bits: the sign by its last digit.
-            BigDecimal size = powerReal(base.negate(), exponent);
-            return exponent.toBigInteger().testBit(0) ? size.negate() : size;
-        }
-        double estimate = ln(base, 20).doubleValue() * exponent.doubleValue();
-        if (Math.abs(estimate) > EXPONENT_MAX + EXPONENT_MAX / 300.0) {
-            if (estimate > 0) {
-                throw Numeric.overflow();
-            }
-            return BigDecimal.ZERO.setScale(Numeric.DISPLAY_SCALE_MAX);
-        }
-        int weight = (int) (estimate * LOG10_E);
-        int scale = Math.max(Numeric.SIGNIFICANT_DIGITS_MIN - weight, base.scale());
-        scale = Numeric.displayScale(Math.max(scale, exponent.scale()));
-        int exponentDigits = Math.max(0, exponent.precision() - exponent.scale());
-        int working = scale + Math.max(0, weight) + exponentDigits + GUARD_DIGITS;
-        return exp(ln(base, working).multiply(exponent), scale);
-    }
-
-    private static Numeric powerSpecial(Numeric base, Numeric exponent) {
-        if (exponent.isFinite() && exponent.signum() == 0 || base.equals(Numeric.ONE)) {
+    /// With an infinite operand only the sign of exponent * ln base matters.
+    private static Numeric limitOfPower(Numeric base, Numeric exponent) {
+        int growth = Integer.signum(base.compareTo(Numeric.ONE)) * exponent.signum();
+        if (growth == 0) {
             return Numeric.ONE;
         }
-        if (base.isNaN() || exponent.isNaN()) {
-            return Numeric.NAN;
-        }
-        if (!exponent.isFinite()) {
-            if (base.signum() == 0 && exponent.signum() < 0) {
-                throw new QuorateException(
-                        ErrorCode.INVALID_ARGUMENT_FOR_POWER_FUNCTION,
-                        "zero raised to a negative power is undefined");
-            }
-            int size = base.abs().compareTo(Numeric.ONE);
-            if (size == 0) {
-                return Numeric.ONE;
-            }
-            return size > 0 == exponent.signum() > 0 ? Numeric.POSITIVE_INFINITY : Numeric.ZERO;
-        }
-        BigDecimal exponentValue = exponent.toBigDecimal();
-        boolean whole = exponentValue.stripTrailingZeros().scale() <= 0;
-        if (base.signum() < 0 && !whole) {
-            throw complexPower();
-        }
-        if (exponent.signum() < 0) {
-            return Numeric.ZERO;
-        }
-        boolean odd = whole && exponentValue.toBigInteger().testBit(0);
-        return base.signum() < 0 && !odd ? Numeric.POSITIVE_INFINITY : base;
+        return base.isNaN() ? base : growth > 0 ? Numeric.POSITIVE_INFINITY : Numeric.ZERO;
     }
 
-    private static QuorateException complexPower() {
-        return new QuorateException(
-                ErrorCode.INVALID_ARGUMENT_FOR_POWER_FUNCTION,
-                "a negative number raised to a non-integer power yields a complex result");
+    private static Numeric integerPower(BigDecimal base, int exponent) {
+        int scale = scaleFor(0, base.scale());
+        double magnitude = exponent == 0 ? 0 : exponent * FixedPoint.log10(base);
+        if (magnitude > Numeric.INTEGER_DIGITS_MAX) {
+            throw Numeric.overflow();
+        }
+        if (magnitude < -scale - 1) {
+            return rounded(BigDecimal.ZERO, scale);
+        }
+        MathContext context = new MathContext(scale + (int) magnitude + GUARD_DIGITS);
+        // In thirds, since BigDecimal takes exponents of at most nine digits.
+        return rounded(
+                base.pow(exponent / 3, context)
+                        .pow(3, context)
+                        .multiply(base.pow(exponent % 3, context)),
+                scale);
     }
 
-    private static void requireLogarithm(Numeric argument) {
-        if (argument.isNaN() || argument.signum() > 0) {
-            return;
+    private static Numeric realPower(BigDecimal base, BigDecimal exponent) {
+        if (base.signum() == 0) {
+            return rounded(BigDecimal.ZERO, scaleFor(0, 0));
         }
-        throw new QuorateException(
-                ErrorCode.INVALID_ARGUMENT_FOR_LOGARITHM,
-                argument.signum() == 0
-                        ? "cannot take logarithm of zero"
-                        : "cannot take logarithm of a negative number");
+        int scaleMin = Math.max(base.scale(), exponent.scale());
+        // The exponent magnifies the error of the logarithm; a first pass tells how many digits the
+        // result has.
+        int places =
+                Math.clamp(FixedPoint.exponent(exponent), 0, base.scale() + GUARD_DIGITS)
+                        + GUARD_DIGITS;
+        int magnitude = magnitudeOfExp(FixedPoint.ln(base, places).multiply(exponent));
+        places += Math.max(0, magnitude + scaleFor(magnitude, scaleMin));
+        return exp(FixedPoint.ln(base, places).multiply(exponent), scaleMin);
     }
 
-    /// The decimal weight of the first digit of `ln(value)`, estimated as PostgreSQL does because
-    /// the scale of results hangs on it.
-    private static int lnWeight(BigDecimal value) {
-        if (value.signum() <= 0) {
-            return 0;
+    private static Numeric exp(BigDecimal x, int scaleMin) {
+        if (x.compareTo(EXP_LIMIT) >= 0) {
+            throw Numeric.overflow();
         }
-        if (value.compareTo(new BigDecimal("0.9")) >= 0
-                && value.compareTo(new BigDecimal("1.1")) <= 0) {
-            BigDecimal rest = value.subtract(BigDecimal.ONE);
-            return rest.signum() == 0
-                    ? 0
-                    : Numeric.weight(rest) * 4 + (int) Math.log10(Numeric.firstGroup(rest));
-        }
-        return (int) Math.log10(Math.abs(log10(value) * LN_10));
+        int magnitude = magnitudeOfExp(x);
+        int scale = scaleFor(magnitude, scaleMin);
+        return rounded(
+                FixedPoint.exp(
+                        x.max(EXP_LIMIT.negate()), Math.max(0, magnitude + scale) + GUARD_DIGITS),
+                scale);
     }
 
-    private static double log10(BigDecimal value) {
-        int shift = value.precision() - value.scale() - 1;
-        return Math.log10(value.movePointLeft(shift).doubleValue()) + shift;
+    /// @param magnitude the power of ten of the result, roughly
+    private static int scaleFor(int magnitude, int scaleMin) {
+        return Numeric.displayScale(Math.max(Numeric.SIGNIFICANT_DIGITS_MIN - magnitude, scaleMin));
     }
 
-    private static int bits(int exponent) {
-        return 32 - Integer.numberOfLeadingZeros(Math.abs(exponent));
+    private static int magnitudeOfExp(BigDecimal x) {
+        double magnitude = x.min(EXP_LIMIT).max(EXP_LIMIT.negate()).doubleValue() / LN_10;
+        // An exact power of ten must not fall short by a rounding error.
+        return (int) (magnitude + 2 * Math.copySign(Math.ulp(magnitude), magnitude));
     }
 
-    /// e to the value, to a scale: halve the argument until the series converges fast, then square
-    /// back.
-    private static BigDecimal exp(BigDecimal value, int scale) {
-        if (value.abs().compareTo(BigDecimal.valueOf(EXPONENT_MAX)) >= 0) {
-            if (value.signum() > 0) {
-                throw Numeric.overflow();
-            }
-            return BigDecimal.ZERO.setScale(scale);
+    /// Within a tenth of 1, ln x is about x - 1.
+    private static int magnitudeOfLn(Numeric x) {
+        BigDecimal distance = x.toBigDecimal().subtract(BigDecimal.ONE).abs();
+        if (distance.movePointRight(1).compareTo(BigDecimal.ONE) > 0) {
+            return (int) Math.log10(Math.abs(FixedPoint.log10(x.toBigDecimal()) * LN_10));
         }
-        int digitsBefore = Math.max(0, (int) (value.doubleValue() * LOG10_E) + 1);
-        int halvings = 0;
-        double size = Math.abs(value.doubleValue());
-        while (size > 0.01) {
-            size /= 2;
-            halvings++;
-        }
-        MathContext context = new MathContext(scale + digitsBefore + halvings + 2 * GUARD_DIGITS);
-        BigDecimal x = value.divide(BigDecimal.valueOf(2).pow(halvings), context);
-        BigDecimal limit = BigDecimal.ONE.movePointLeft(context.getPrecision());
-        BigDecimal term = BigDecimal.ONE;
-        BigDecimal sum = BigDecimal.ONE;
-        for (int n = 1; term.abs().compareTo(limit) > 0; n++) {
-            term = term.multiply(x, context).divide(BigDecimal.valueOf(n), context);
-            sum = sum.add(term, context);
-        }
-        for (int i = 0; i < halvings; i++) {
-            sum = sum.multiply(sum, context);
-        }
-        return sum.setScale(scale, RoundingMode.HALF_UP);
+        return distance.signum() == 0 ? 0 : FixedPoint.exponent(distance);
     }
 
-    /// The natural logarithm to a scale, of a mantissa between 0.1 and 10 and of a power of ten.
-    private static BigDecimal ln(BigDecimal value, int scale) {
-        int shift = value.precision() - value.scale() - 1;
-        if (shift == -1) {
-            // 0.1 to 1 stays as it is, for near 1 nothing must cancel.
-            shift = 0;
-        }
-        int shiftDigits = Integer.toString(Math.abs(shift)).length();
-        MathContext context = new MathContext(scale + shiftDigits + 2 * GUARD_DIGITS);
-        BigDecimal sum = lnOfMantissa(value.movePointLeft(shift), context);
-        if (shift != 0) {
-            BigDecimal ofTen = lnOfMantissa(BigDecimal.TEN, context);
-            sum = sum.add(ofTen.multiply(BigDecimal.valueOf(shift)));
-        }
-        return sum.setScale(scale, RoundingMode.HALF_UP);
+    /// Drops the inexact half of the guard digits first, so that an exact tie rounds away from zero.
+    private static Numeric rounded(BigDecimal value, int scale) {
+        return Numeric.of(
+                value.setScale(scale + GUARD_DIGITS / 2, RoundingMode.HALF_EVEN)
+                        .setScale(scale, RoundingMode.HALF_UP));
     }
 
-    /// Roots bring the argument near 1, the series of the inverse hyperbolic tangent does the rest.
-    private static BigDecimal lnOfMantissa(BigDecimal value, MathContext context) {
-        BigDecimal x = value;
-        int roots = 0;
-        while (x.subtract(BigDecimal.ONE).abs().compareTo(new BigDecimal("0.02")) > 0) {
-            x = x.sqrt(context);
-            roots++;
+    private static void requirePositive(Numeric x) {
+        if (x.signum() <= 0 && !x.isNaN()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_ARGUMENT_FOR_LOGARITHM,
+                    "cannot take logarithm of " + (x.signum() == 0 ? "zero" : "a negative number"));
         }
-        BigDecimal z = x.subtract(BigDecimal.ONE).divide(x.add(BigDecimal.ONE), context);
-        BigDecimal square = z.multiply(z, context);
-        BigDecimal power = z;
-        BigDecimal sum = z;
-        BigDecimal limit = BigDecimal.ONE.movePointLeft(context.getPrecision());
-        for (int n = 3; power.abs().compareTo(limit) > 0; n += 2) {
-            power = power.multiply(square, context);
-            sum = sum.add(power.divide(BigDecimal.valueOf(n), context), context);
-        }
-        return sum.multiply(BigDecimal.valueOf(2).pow(roots + 1), context);
+    }
+
+    private static QuorateException invalidPower(String message) {
+        return new QuorateException(ErrorCode.INVALID_ARGUMENT_FOR_POWER_FUNCTION, message);
     }
 }
