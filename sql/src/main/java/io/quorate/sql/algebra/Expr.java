@@ -1,6 +1,8 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.Multirange;
 import io.quorate.sql.type.Numeric;
@@ -85,7 +87,13 @@ public sealed interface Expr {
     record Correlated(int index, SqlType type) implements Leaf {}
 
     /// `$n`, with n from 0 here.
-    record Parameter(int index, SqlType type) implements Leaf {}
+    record Parameter(int index, SqlType type) implements Leaf {
+        /// @param number from 1
+        public static QuorateException undefined(int number) {
+            return new QuorateException(
+                    ErrorCode.UNDEFINED_PARAMETER, "there is no parameter $" + number);
+        }
+    }
 
     /// A call of a function or operator; its operands have the callee's types already.
     record Call(Callee callee, List<Expr> children, SqlType type) implements Expr {
@@ -362,6 +370,13 @@ public sealed interface Expr {
 
     /// `ARRAY[…]`; of arrays where it is nested.
     record ArrayOf(List<Expr> children, SqlType type) implements Expr {
+        public ArrayOf {
+            if (children.isEmpty() && !type.isArray()) {
+                throw new QuorateException(
+                        ErrorCode.INDETERMINATE_DATATYPE, "cannot determine type of empty array");
+            }
+        }
+
         @Override
         public Expr withChildren(List<Expr> newChildren) {
             return new ArrayOf(newChildren, type);

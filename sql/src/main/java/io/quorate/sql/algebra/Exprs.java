@@ -114,20 +114,40 @@ public final class Exprs {
                 expr,
                 each ->
                         switch (each) {
-                            case Call call -> call.callee().volatility() != Volatility.IMMUTABLE;
                             case Expr.Cast cast ->
                                     cast.coercion().dependsOnSession()
                                             && (isOfSession(cast.type())
                                                     || isOfSession(cast.operand().type()));
                             case Subquery subquery -> true;
-                            default -> false;
+                            default ->
+                                    callees(each).stream()
+                                            .anyMatch(callee ->
+                                                    callee.volatility() != Volatility.IMMUTABLE);
                         });
+    }
+
+    /// The functions and operators that the expression itself calls.
+    private static List<Callee> callees(Expr expr) {
+        return switch (expr) {
+            case Call call -> List.of(call.callee());
+            case Expr.IsDistinct distinct -> List.of(distinct.equality());
+            case Expr.NullIf nullIf -> List.of(nullIf.equality());
+            case Expr.InList list -> List.of(list.equality());
+            case Expr.QuantifiedArray quantified -> List.of(quantified.operator());
+            case Expr.CaseOf branches -> branches.equalities();
+            case Expr.RowCompare compare -> compare.operators();
+            default -> List.of();
+        };
     }
 
     /// Whether the text of values, or what they are in another type, depends on settings.
     private static boolean isOfSession(SqlType type) {
         return switch (type.kind()) {
             case DATE, TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ, INTERVAL, OID, ENUM -> true;
+            case ARRAY, RANGE, MULTIRANGE -> {
+                SqlType element = type.element();
+                yield element != null && isOfSession(element);
+            }
             default -> false;
         };
     }

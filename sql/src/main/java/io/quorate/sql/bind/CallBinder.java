@@ -255,9 +255,11 @@ final class CallBinder {
         }
         if (Selection.containsSet(argument)) {
             throw Errors.error(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "aggregate function calls cannot contain set-returning function calls",
-                    position);
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "aggregate function calls cannot contain set-returning function calls",
+                            position)
+                    .withHint(
+                            "You might be able to move the set-returning function into a LATERAL FROM item.");
         }
         if (Windowing.hasWindow(argument)) {
             throw Errors.error(

@@ -306,7 +306,7 @@ final class ConditionBinder {
             }
         }
         SqlType element = array.type().element();
-        if (element == null) {
+        if (element == null || !array.type().isArray()) {
             throw Errors.error(
                     ErrorCode.WRONG_OBJECT_TYPE,
                     "op ANY/ALL (array) requires array on right side",

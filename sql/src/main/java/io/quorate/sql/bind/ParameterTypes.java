@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The types of `$1` and so on: declared, or settled by the first place that asks for one.
 final class ParameterTypes {
+    /// The protocol counts parameters in 16 bits.
+    private static final int NUMBER_MAX = 65_535;
+
     private final List<@Nullable SqlType> types;
 
     ParameterTypes(List<@Nullable SqlType> declared) {
@@ -20,6 +23,9 @@ final class ParameterTypes {
     ///
     /// @param number from 1
     Expr.Parameter reference(int number) {
+        if (number < 1 || number > NUMBER_MAX) {
+            throw Expr.Parameter.undefined(number);
+        }
         while (types.size() < number) {
             types.add(null);
         }

@@ -47,7 +47,7 @@ final class SubscriptBinder {
             return path(value, accessors, position);
         }
         SqlType element = value.type().elementWithTypmod();
-        if (element == null) {
+        if (element == null || !value.type().isArray()) {
             throw noSubscripts(value.type(), position);
         }
         if (accessors.stream().anyMatch(Accessor.Slice.class::isInstance)) {
@@ -77,7 +77,7 @@ final class SubscriptBinder {
         }
         boolean json = type.kind() == TypeKind.JSONB;
         SqlType element = json ? type : type.elementWithTypmod();
-        if (element == null) {
+        if (element == null || !json && !type.isArray()) {
             throw noSubscripts(type, target.position());
         }
         SqlType part = isSlice && !json ? type : element;

@@ -70,7 +70,13 @@ public final class Compiler {
                 }
                 case Expr.Parameter parameter -> {
                     int index = parameter.index();
-                    yield (frame, row) -> frame.context().parameters()[index];
+                    yield (frame, row) -> {
+                        @Nullable Object[] values = frame.context().parameters();
+                        if (index >= values.length) {
+                            throw Expr.Parameter.undefined(index + 1);
+                        }
+                        return values[index];
+                    };
                 }
                 case Expr.Call call when Certainty.isNull(call) -> nullOf(call);
                 case Expr.Call call -> call(call.callee(), compileAll(call.children()));
@@ -165,8 +171,7 @@ public final class Compiler {
                     return folded;
                 }
             }
-            return (frame, row) ->
-                    coercion.apply(operand.evaluate(frame, row), frame.call().format());
+            return (frame, row) -> coerced(coercion, operand.evaluate(frame, row), frame);
         }
 
         private Evaluator nullIf(Expr.NullIf nullIf) {
@@ -313,7 +318,8 @@ public final class Compiler {
         if (coercion == null || value == null) {
             return value;
         }
-        SessionFormat format = frame.call().format();
+        SessionFormat format =
+                coercion.dependsOnSession() ? frame.call().format() : SessionFormat.DEFAULT;
         return coercion.apply(value, format);
     }
 }

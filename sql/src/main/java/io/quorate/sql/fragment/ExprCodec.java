@@ -10,8 +10,8 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.function.SqlOperator;
-import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Casts;
 import io.quorate.sql.type.Coercion;
@@ -82,7 +82,7 @@ public final class ExprCodec {
     }
 
     private static boolean isPortable(Callee callee) {
-        return callee.volatility() == Volatility.IMMUTABLE
+        return SettingDependence.isPure(callee.oid(), callee.volatility())
                 && !callee.returnsSet()
                 && isPortable(callee.resultType())
                 && callee.argumentTypes().stream().allMatch(ExprCodec::isPortable);

@@ -46,10 +46,10 @@ public final class PureContext implements CallContext {
         throw noSession();
     }
 
-    /// Conversions that depend on it do not travel; the others are handed it all the same.
+    /// Never a default: a function that reads a setting must not be folded or pushed down with another value.
     @Override
     public SessionFormat format() {
-        return SessionFormat.DEFAULT;
+        throw noSession();
     }
 
     @Override

@@ -140,6 +140,21 @@ public final class Datums {
         for (int i = 0; i < common; i++) {
             TypedDatum a = (TypedDatum) left.get(i);
             TypedDatum b = (TypedDatum) right.get(i);
+            boolean areStrings = a.value() instanceof String && b.value() instanceof String;
+            if (a.value() != null
+                    && b.value() != null
+                    && !areStrings
+                    && commonHashType(a.type(), b.type()) == null
+                    && !(a.value() instanceof List && b.value() instanceof List)) {
+                throw new QuorateException(
+                        ErrorCode.DATATYPE_MISMATCH,
+                        "cannot compare dissimilar column types "
+                                + a.type().format()
+                                + " and "
+                                + b.type().format()
+                                + " at record column "
+                                + (i + 1));
+            }
             int order = compareNullLast(a.type(), a.value(), b.value());
             if (order != 0) {
                 return order;

@@ -149,8 +149,9 @@ final class PathParser {
         }
         try {
             String each =
-                    flags.chars()
-                            .distinct()
+                    "ismxq"
+                            .chars()
+                            .filter(flag -> flags.indexOf(flag) >= 0)
                             .mapToObj(Character::toString)
                             .collect(Collectors.joining());
             return new PathNode.LikeRegex(operand, regex, each, Pattern.compile(regex, options));
