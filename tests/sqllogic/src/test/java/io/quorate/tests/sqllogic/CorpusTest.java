@@ -24,16 +24,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The SQLite corpus over pgwire on a three-node cluster in this process, under its conditions for
 /// PostgreSQL.
 class CorpusTest {
     private static final String HOST = "127.0.0.1";
-
-    /// SQLite gives any value a sign; PostgreSQL has no such operator for text either.
-    private static final String POSTGRESQL_FAILS_TOO =
-            "42883 ERROR: operator does not exist: + text";
 
     @TempDir private static Path data = Path.of("");
     private static LocalCluster cluster;
@@ -71,29 +68,15 @@ class CorpusTest {
 
     /// One file of each kind, its first records.
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "index/between/10/slt_good_0.test",
-                "index/commute/10/slt_good_0.test",
-                "index/delete/10/slt_good_0.test",
-                "index/in/10/slt_good_0.test",
-                "index/orderby/10/slt_good_0.test",
-                "index/orderby_nosort/10/slt_good_0.test",
-                "index/random/10/slt_good_0.test",
-                "random/aggregates/slt_good_0.test",
-                "random/expr/slt_good_0.test",
-                "random/groupby/slt_good_0.test",
-                "random/select/slt_good_0.test"
-            })
+    @FieldSource("io.quorate.tests.sqllogic.Corpus#SAMPLE")
     void theBeginningOfASamplePasses(String file) throws IOException, SQLException {
         try (Connection connection = connect()) {
-            SltReport report = Corpus.runBeginning(connection, file);
+            SltReport report =
+                    Corpus.runBeginning(new SltRunner(connection, Integer.MAX_VALUE), file);
             System.out.printf(
                     "%s: %d passed, %d failed, %d skipped%n",
                     file, report.passed(), report.failed(), report.skipped());
-            assertThat(report.failures())
-                    .filteredOn(failure -> !failure.reason().startsWith(POSTGRESQL_FAILS_TOO))
-                    .isEmpty();
+            assertThat(Corpus.unexpected(report)).isEmpty();
         }
     }
 

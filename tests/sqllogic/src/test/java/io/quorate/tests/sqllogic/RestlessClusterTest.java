@@ -1,0 +1,177 @@
+package io.quorate.tests.sqllogic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.cli.slt.SltReport;
+import io.quorate.server.cli.slt.SltRunner;
+import io.quorate.sql.compare.Answer;
+import io.quorate.sql.compare.Chance;
+import io.quorate.sql.compare.PostgresConnection;
+import io.quorate.sql.compare.Queries;
+import io.quorate.sql.compare.SampleTables;
+import io.quorate.tests.sqllogic.cluster.Database;
+import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
+import io.quorate.tests.sqllogic.cluster.RestlessCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Answers do not depend on regions, leaders, page sizes or the gateway, whatever the session's settings.
+///
+/// The corpus brings its answers. Scripts and generated queries print dates, so their reference is the
+/// in-memory engine with the same settings, which the tests of the SQL module compare with PostgreSQL.
+final class RestlessClusterTest {
+    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 3_000 : 150);
+
+    /// A regular expression for the names of the scripts to run.
+    private static final String SCRIPTS =
+            System.getProperty(
+                    "quorate.scripts", FULL ? ".*" : "foreign-keys|expression-indexes|merge|ctas");
+
+    /// Statements that report on the execution itself.
+    private static final Pattern ABOUT_EXECUTION =
+            Pattern.compile("(?i)\\bexplain\\b|quorate_internal");
+
+    @TempDir private Path data = Path.of("");
+
+    @TestFactory
+    Stream<DynamicTest> scriptsAnswerTheSame() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("../../sql/src/test/resources/sessions"))) {
+            List<Path> chosen =
+                    files.filter(file ->
+                                    file.getFileName()
+                                            .toString()
+                                            .matches("(" + SCRIPTS + ")\\.txt"))
+                            .sorted()
+                            .toList();
+            assertThat(chosen).isNotEmpty();
+            return chosen.stream()
+                    .map(file ->
+                            DynamicTest.dynamicTest(
+                                    file.getFileName().toString(), () -> runScript(file)));
+        }
+    }
+
+    private void runScript(Path file) throws IOException {
+        long seed = SEED + file.getFileName().toString().hashCode();
+        List<String> differences = new ArrayList<>();
+        try (Database cluster = new RestlessCluster(data.resolve(file.getFileName()), seed);
+                Database memory = new MemoryDatabase()) {
+            try (PostgresConnection actual = connect(cluster, seed);
+                    PostgresConnection expected = connect(memory, seed)) {
+                for (String block : Files.readString(file).strip().split("\n\n+")) {
+                    if (block.startsWith("#")) {
+                        continue;
+                    }
+                    String sql = block.split("\n----", 2)[0];
+                    List<String> right = comparable(sql, expected.transcribe(sql));
+                    List<String> given = comparable(sql, actual.transcribe(sql));
+                    if (!given.equals(right)) {
+                        differences.add(
+                                sql + "\nin memory: " + right + "\ncluster:   " + given + "\n");
+                    }
+                }
+            }
+            differences.addAll(cluster.inconsistencies());
+        }
+        assertThat(differences).as("-Dquorate.seed=%d", SEED).isEmpty();
+    }
+
+    private static List<String> comparable(String sql, List<String> lines) {
+        if (ABOUT_EXECUTION.matcher(sql).find()) {
+            return lines.stream().filter(line -> line.startsWith("ERROR")).toList();
+        }
+        return sql.toUpperCase(Locale.ROOT).contains("ORDER BY")
+                ? lines
+                : lines.stream().sorted().toList();
+    }
+
+    @Test
+    void generatedQueriesAnswerTheSame() throws IOException {
+        try (RestlessCluster cluster = new RestlessCluster(data, SEED);
+                Database memory = new MemoryDatabase();
+                PostgresConnection actual = connect(cluster, SEED);
+                PostgresConnection expected = connect(memory, SEED)) {
+            for (String sql : SampleTables.statements(SEED)) {
+                assertThat(List.of(expected.ask(sql), actual.ask(sql)))
+                        .as(sql)
+                        .hasOnlyElementsOfType(Answer.Rows.class);
+            }
+            for (int i = 0; i < QUERIES; i++) {
+                Queries.Query query = Queries.query(SEED, i);
+                Answer right = expected.ask(query.sql());
+                Answer given = actual.ask(query.sql());
+                assertThat(query.judge().difference(right, given))
+                        .as(
+                                "-Dquorate.seed=%d, query %d: %s%nin memory: %s%ncluster: %s",
+                                SEED, i, query.sql(), right, given)
+                        .isNull();
+            }
+            assertThat(cluster.inconsistencies()).isEmpty();
+            cluster.assertDisturbed();
+        }
+    }
+
+    @Test
+    void theCorpusSamplePasses() throws IOException, SQLException {
+        List<String> files = new ArrayList<>(List.of("select1.test"));
+        files.addAll(FULL ? Corpus.SAMPLE : List.of("index/orderby/10/slt_good_0.test"));
+        try (RestlessCluster cluster = new RestlessCluster(data, SEED);
+                Connection connection =
+                        DriverManager.getConnection(
+                                "jdbc:postgresql://"
+                                        + InetAddress.getLoopbackAddress().getHostAddress()
+                                        + ":"
+                                        + cluster.port()
+                                        + "/quorate?user=quorate");
+                Statement statement = connection.createStatement()) {
+            // pgjdbc insists on ISO output.
+            statement.execute(
+                    "CREATE SCHEMA app; SET search_path = missing, app; SET DateStyle = 'ISO, DMY';"
+                            + " SET TimeZone = 'Pacific/Chatham'");
+            for (String file : files) {
+                SltReport report =
+                        Corpus.runBeginning(
+                                new SltRunner(connection, Integer.MAX_VALUE, SEED), file);
+                assertThat(Corpus.unexpected(report))
+                        .as("%s, -Dquorate.seed=%d", file, SEED)
+                        .isEmpty();
+                assertThat(report.passed()).isPositive();
+            }
+            cluster.assertDisturbed();
+        }
+    }
+
+    private static PostgresConnection connect(Database database, long seed) throws IOException {
+        Chance random = new Chance(seed, 0);
+        PostgresConnection connection = database.connect();
+        String settings =
+                "SET TimeZone = '%s'; SET DateStyle = '%s'; SET search_path = %s"
+                        .formatted(
+                                random.oneOf(
+                                        "Pacific/Chatham", "America/Los_Angeles", "Asia/Kathmandu"),
+                                random.oneOf("German", "SQL, DMY", "Postgres, MDY"),
+                                random.oneOf(
+                                        "missing, public",
+                                        "public, pg_catalog",
+                                        "public, information_schema"));
+        assertThat(connection.ask(settings)).isInstanceOf(Answer.Rows.class);
+        return connection;
+    }
+}
