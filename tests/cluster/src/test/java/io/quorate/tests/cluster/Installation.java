@@ -16,7 +16,7 @@ final class Installation {
     private static final String VERSION = System.getProperty("quorate.version");
     private static final Path JDK = Path.of(System.getProperty("java.home"));
     private static final String JAVA_OPTIONS =
-            "-XX:TieredStopAtLevel=1 --limit-modules=java.se,jdk.unsupported,jdk.management";
+            "-XX:TieredStopAtLevel=1 --limit-modules=java.se,jdk.unsupported,jdk.management,jdk.net";
 
     final Path home;
     final Path workingDirectory;
