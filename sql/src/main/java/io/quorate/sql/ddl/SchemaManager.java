@@ -373,13 +373,17 @@ public final class SchemaManager {
     /// Also polls the catalog: a node may die between committing a change and announcing it.
     private void keepLease() {
         while (!stopped) {
-            try {
-                leases.renew(schema().version());
-                reload();
-            } catch (QuorateException notNow) {
-                log.debug("schema lease not renewed reason=\"{}\"", notNow.message());
-            }
+            env.tasks().attempt("schema-lease", this::renewOrReload);
             env.tasks().sleepNanos(RENEW_NANOS);
+        }
+    }
+
+    private void renewOrReload() {
+        try {
+            leases.renew(schema().version());
+            reload();
+        } catch (QuorateException notNow) {
+            log.debug("schema lease not renewed reason=\"{}\"", notNow.message());
         }
     }
 

@@ -130,13 +130,17 @@ public final class StatisticsKeeper {
             if (stopping.isCancelled()) {
                 return;
             }
-            Schema schema = schemas.schema();
-            changed.keySet().removeIf(oid -> schema.table(oid) == null);
-            for (Map.Entry<Long, LongAdder> each : Map.copyOf(changed).entrySet()) {
-                TableDescriptor table = schema.table(each.getKey());
-                if (table != null && isDue(table, each.getValue().sum())) {
-                    analyzeQuietly(table);
-                }
+            env.tasks().attempt("table-statistics", this::analyzeDueTables);
+        }
+    }
+
+    private void analyzeDueTables() {
+        Schema schema = schemas.schema();
+        changed.keySet().removeIf(oid -> schema.table(oid) == null);
+        for (Map.Entry<Long, LongAdder> each : Map.copyOf(changed).entrySet()) {
+            TableDescriptor table = schema.table(each.getKey());
+            if (table != null && isDue(table, each.getValue().sum())) {
+                env.tasks().attempt("analyze-table", () -> analyzeQuietly(table));
             }
         }
     }
