@@ -59,6 +59,7 @@ final class PercolatorTransaction implements Transaction {
 
     private final Services services;
     private final TransactionOptions options;
+    private long lockTimeoutMillis;
 
     private final boolean pessimistic;
 
@@ -86,6 +87,7 @@ final class PercolatorTransaction implements Transaction {
     PercolatorTransaction(Services services, TransactionOptions options) {
         this.services = services;
         this.options = options;
+        this.lockTimeoutMillis = options.lockTimeoutMillis();
         this.buffer = new MutationBuffer(services.memory());
 
         this.pessimistic = options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
@@ -114,6 +116,11 @@ final class PercolatorTransaction implements Transaction {
             read = age == null ? start() : services.oracle().next();
         }
         return read;
+    }
+
+    @Override
+    public void setLockTimeout(long millis) {
+        lockTimeoutMillis = millis;
     }
 
     @Override
@@ -319,7 +326,7 @@ final class PercolatorTransaction implements Transaction {
                         newest,
                         options.isolation() == Isolation.READ_COMMITTED,
                         wait,
-                        options.lockTimeoutMillis(),
+                        lockTimeoutMillis,
                         () -> running.millis() + KeepAlive.FIRST_TTL_MILLIS,
                         duplicate);
         try {
@@ -562,7 +569,7 @@ final class PercolatorTransaction implements Transaction {
                 commitAfter(),
                 !locks.isEmpty(),
                 limit,
-                options.lockTimeoutMillis(),
+                lockTimeoutMillis,
                 running::millis);
     }
 

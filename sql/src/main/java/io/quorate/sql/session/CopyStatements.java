@@ -124,6 +124,11 @@ final class CopyStatements {
                     };
             Schema schema = transactions.schema();
             PhysicalPlan plan = session.plan(query, schema, List.of());
+            if (plan.writes() && transactions.isReadOnly()) {
+                throw new QuorateException(
+                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                        "cannot execute " + plan.kind() + " in a read-only transaction");
+            }
             if (transactions.guard().awaitWritable(plan)) {
                 Transaction transaction = transactions.forStatement(schema);
                 if (transactions.guard().admit(schema, plan, transaction)) {

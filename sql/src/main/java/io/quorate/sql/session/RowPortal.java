@@ -12,6 +12,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.exec.Meter;
 import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.spill.HeldRows;
 import io.quorate.sql.spill.RowSource;
 import io.quorate.sql.spill.Workspace;
@@ -183,6 +184,7 @@ final class RowPortal implements Portal {
 
     /// Runs the statement in a transaction of its own, again if it meets a conflict.
     private void changeAlone() {
+        Settings.Mark settings = session.settings().mark();
         SchemaGuard guard = transactions.guard();
         for (int attempt = 0; ; attempt++) {
             Schema schema = unblockedSchema();
@@ -207,6 +209,7 @@ final class RowPortal implements Portal {
                 if (!isConflict(error) || attempt + 1 >= TRIES) {
                     throw error;
                 }
+                session.settings().rollbackTo(settings);
             } catch (RuntimeException | Error broken) {
                 transaction.rollback();
                 throw broken;
@@ -219,6 +222,7 @@ final class RowPortal implements Portal {
     /// Runs the statement in the session's transaction; at READ COMMITTED again on a newer snapshot if
     /// it meets a newer row.
     private void changeInTransaction() {
+        Settings.Mark settings = session.settings().mark();
         Admitted admitted = admitInTransaction();
         calls.beginStatement(admitted.schema());
         for (int attempt = 0; ; attempt++) {
@@ -231,6 +235,7 @@ final class RowPortal implements Portal {
                     throw error;
                 }
                 admitted.transaction().restartStatement();
+                session.settings().rollbackTo(settings);
                 admitted = admitInTransaction();
                 calls.see(admitted.schema());
             }

@@ -1,5 +1,7 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -49,6 +51,12 @@ final class UtilityPortal implements Portal {
             session.beginRunning(handle.text());
             ran = utilities.run(handle, parameters);
             result = ran;
+            if (ran instanceof UtilityResult.Delegated(Portal source)
+                    && !typesOf(source).equals(typesOf(this))) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "the result type has changed since the portal was bound");
+            }
         }
         return switch (ran) {
             case UtilityResult.Done done -> new Outcome.Complete(done.tag());
@@ -64,6 +72,10 @@ final class UtilityPortal implements Portal {
         if (result instanceof UtilityResult.Delegated delegated) {
             delegated.portal().close();
         }
+    }
+
+    private static List<Integer> typesOf(Portal portal) {
+        return portal.columns().stream().map(ResultColumn::typeOid).toList();
     }
 
     private Outcome give(UtilityResult.Rows some, int rowsMax, RowSink sink) {

@@ -29,6 +29,10 @@ public interface Transaction {
     /// that shows the newer row.
     void restartStatement();
 
+    /// Replaces [TransactionOptions#lockTimeoutMillis] for later waits, those of the commit included.
+    /// An implementation that never waits ignores it.
+    default void setLockTimeout(long millis) {}
+
     @Nullable ByteSlice get(ByteSlice key);
 
     /// The keys that have a value, with it.
