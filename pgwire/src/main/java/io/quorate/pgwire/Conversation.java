@@ -213,9 +213,8 @@ final class Conversation {
     private void closeStatement(String name) {
         if (name.isEmpty()) {
             unnamed = null;
-        } else {
-            session.deallocate(name);
         }
+        session.deallocate(name);
     }
 
     private void bind(FrontendMessage.Bind bind) {

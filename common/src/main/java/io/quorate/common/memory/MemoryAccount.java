@@ -1,9 +1,12 @@
 package io.quorate.common.memory;
 
+import io.quorate.common.memory.MemoryAccount.Reservation;
+
 /// What one consumer holds of a pool, as the sum of its [Reservation]s. For one thread.
 ///
 /// The pool is charged in whole units, rounded down: a short statement touches no shared counter and is never refused.
 /// The fixed charge of a connection covers the remainder.
+
 public final class MemoryAccount implements AutoCloseable {
     private static final long UNIT_BYTES = 16 << 10;
 
@@ -60,6 +63,17 @@ public final class MemoryAccount implements AutoCloseable {
 
         public boolean tryResize(long newBytes) {
             return resize(newBytes, false);
+        }
+
+        /// Counts what is allocated already, even beyond the limit.
+        public void force(long newBytes) {
+            long total = heldBytes - bytes + newBytes;
+            long more = charge(total) - charge(heldBytes);
+            if (more != 0) {
+                pool.force(more);
+            }
+            heldBytes = total;
+            bytes = newBytes;
         }
 
         public void grow(long moreBytes) {

@@ -1,8 +1,12 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.MemoryPool;
 import io.quorate.sql.catalog.CatalogStore;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DescriptorSizes;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
@@ -10,6 +14,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.TableStatement.OnCommit;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.spill.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +39,11 @@ public final class TemporaryObjects {
     private volatile State current = NOTHING;
     private @Nullable Picture picture;
 
+    /// Only grows during a transaction, whose savepoints may keep every version of a descriptor.
+    private final Reservation memory;
+
+    private long committedBytes;
+
     /// What there was at one moment.
     ///
     /// @param onCommit of the tables that do not just stay
@@ -42,9 +52,16 @@ public final class TemporaryObjects {
     /// The last schema that was shown with the temporary objects in it.
     private record Picture(Schema shared, SchemaObjects objects, Schema whole) {}
 
+    /// For work that creates none.
+    TemporaryObjects(CatalogStore store, LongSupplier ids, int session) {
+        this(store, ids, session, new MemoryAccount(MemoryPool.unlimited()));
+    }
+
     /// @param ids gives oids
     /// @param session a number that other sessions of the node do not have
-    public TemporaryObjects(CatalogStore store, LongSupplier ids, int session) {
+    public TemporaryObjects(
+            CatalogStore store, LongSupplier ids, int session, MemoryAccount account) {
+        memory = account.open("a temporary object");
         this.store = store;
         this.ids = ids;
         this.namespace = Schema.TEMPORARY + "_" + session;
@@ -112,6 +129,7 @@ public final class TemporaryObjects {
         for (CommentTarget orphan : objects.orphanedComments()) {
             objects = objects.withoutComment(orphan);
         }
+        memory.grow(DescriptorSizes.added(current.objects(), objects));
         current = new State(objects, current.onCommit());
     }
 
@@ -137,6 +155,16 @@ public final class TemporaryObjects {
 
     public State mark() {
         return current;
+    }
+
+    /// What a [#mark] keeps besides the descriptors.
+    public long markBytes() {
+        SchemaObjects objects = current.objects();
+        return (long) HeapSize.MAP_ENTRY
+                * (objects.tables().size()
+                        + objects.views().size()
+                        + objects.sequences().size()
+                        + objects.comments().size());
     }
 
     public void rollbackTo(State mark) {
@@ -172,11 +200,17 @@ public final class TemporaryObjects {
     /// The transaction is over.
     public void end(boolean isCommitted) {
         written.clear();
-        if (isCommitted) {
+        if (isCommitted && committed != current) {
+            committedBytes +=
+                    DescriptorSizes.added(committed.objects(), current.objects())
+                            - DescriptorSizes.added(current.objects(), committed.objects());
             committed = current;
-        } else {
-            current = committed;
         }
+        current = committed;
+        if (current == NOTHING) {
+            picture = null;
+        }
+        memory.force(committedBytes);
     }
 
     /// DISCARD TEMP.

@@ -40,6 +40,7 @@ final class CursorStatements {
         }
         cursors.requireFree(name);
         StatementHandle statement = session.prepare(name, declare.query(), new ArrayList<>(types));
+        session.memory().shareTree(statement);
         Workspace workspace = session.workspaces().open();
         HeldRows rows = workspace.holdRows();
         try (Portal portal = session.portal(statement, values)) {
@@ -51,6 +52,7 @@ final class CursorStatements {
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());
         cursors.add(
                 new DeclaredCursor(cursors, name, statement, rows, workspace, scrollable),
+                0,
                 declare.hold(),
                 transactions.savepointCount());
         return "DECLARE CURSOR";

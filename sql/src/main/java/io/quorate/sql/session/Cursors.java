@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// A session's cursors and protocol portals by name. Each ends with its transaction, or with a rollback
 /// to an earlier savepoint; a cursor WITH HOLD survives a commit.
 final class Cursors implements PortalOwner {
+    /// A portal with its operators.
+    private static final int PORTAL_BYTES = 2 << 10;
+
     private final SqlSession session;
     private final Map<String, Entry> open = new TreeMap<>();
 
@@ -31,22 +35,67 @@ final class Cursors implements PortalOwner {
     }
 
     /// @param savepoints how many savepoints enclose the portal
-    private record Entry(NamedPortal portal, Lifetime lifetime, int savepoints) {}
+    private record Entry(NamedPortal portal, Lifetime lifetime, int savepoints, Charge charge) {}
+
+    /// @param bytes of its statement and parameters
+    private record Charge(Reservation memory, long bytes) {}
 
     Cursors(SqlSession session) {
         this.session = session;
     }
 
+    /// Closes the portal and throws if there is no memory for it.
+    ///
     /// @param hold whether the portal outlives a commit
     /// @param savepoints how many exist now
-    void add(NamedPortal portal, boolean hold, int savepoints) {
+    void add(NamedPortal portal, long parameterBytes, boolean hold, int savepoints) {
         requireFree(portal.name());
         open.put(
                 portal.name(),
                 new Entry(
                         portal,
                         hold ? Lifetime.SESSION_IF_COMMITTED : Lifetime.TRANSACTION,
-                        savepoints));
+                        savepoints,
+                        charge(portal, parameterBytes)));
+    }
+
+    private Charge charge(NamedPortal portal, long parameterBytes) {
+        StatementHandle handle = (StatementHandle) portal.statement();
+        long bytes =
+                PORTAL_BYTES
+                        + parameterBytes
+                        + handle.treeBytes()
+                        + handle.planBytes()
+                        + handle.text().length()
+                        + 2L * portal.name().length();
+        if (portal.name().isEmpty()) {
+            return new Charge(session.memory().running().open("a portal"), bytes);
+        }
+        try {
+            return new Charge(session.memory().state().reserve("a cursor or portal", bytes), bytes);
+        } catch (QuorateException refused) {
+            portal.close();
+            throw refused;
+        }
+    }
+
+    /// The unnamed portal is statement memory during its request. One that outlives it takes that charge over.
+    void chargeUnnamed() {
+        Entry entry = open.get("");
+        if (entry != null) {
+            Reservation memory = entry.charge().memory();
+            memory.force(Math.max(memory.bytes(), entry.charge().bytes()));
+        }
+    }
+
+    @Override
+    public void suspended(String name) {
+        Entry entry = open.get(name);
+        if (entry != null) {
+            entry.charge()
+                    .memory()
+                    .growTo(entry.charge().bytes() + session.memory().statement().peakBytes());
+        }
     }
 
     /// 42P03 where the name is taken.
@@ -81,7 +130,8 @@ final class Cursors implements PortalOwner {
                 committed
                         ? entry.lifetime() == Lifetime.TRANSACTION
                         : entry.lifetime() != Lifetime.SESSION);
-        open.replaceAll((_, entry) -> new Entry(entry.portal(), Lifetime.SESSION, 0));
+        open.replaceAll(
+                (_, entry) -> new Entry(entry.portal(), Lifetime.SESSION, 0, entry.charge()));
     }
 
     /// RELEASE: what was opened under the released savepoints now belongs to the enclosing one.
@@ -90,7 +140,8 @@ final class Cursors implements PortalOwner {
                 new Entry(
                         entry.portal(),
                         entry.lifetime(),
-                        Math.min(entry.savepoints(), savepointsLeft)));
+                        Math.min(entry.savepoints(), savepointsLeft),
+                        entry.charge()));
     }
 
     /// ROLLBACK TO the savepoint that has this many before it.
@@ -123,7 +174,10 @@ final class Cursors implements PortalOwner {
 
     @Override
     public void closed(String name) {
-        open.remove(name);
+        Entry gone = open.remove(name);
+        if (gone != null) {
+            gone.charge().memory().release();
+        }
     }
 
     @Override

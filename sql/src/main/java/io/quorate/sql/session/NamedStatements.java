@@ -12,10 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// The prepared statements of a session by their names, whether PREPARE made them or the client's driver.
 final class NamedStatements {
     private final Map<String, Named> all = new TreeMap<>();
+    private final SessionMemory memory;
 
     /// @param text what was sent
     /// @param micros when; microseconds since 2000-01-01 UTC
     private record Named(StatementHandle handle, String text, long micros, boolean fromSql) {}
+
+    NamedStatements(SessionMemory memory) {
+        this.memory = memory;
+    }
 
     /// Throws 42P05 where there is one.
     void requireFree(String name) {
@@ -27,6 +32,7 @@ final class NamedStatements {
     }
 
     void add(String name, StatementHandle handle, String text, long micros, boolean fromSql) {
+        memory.keepNamed(handle, (long) name.length() + text.length(), fromSql);
         all.put(name, new Named(handle, text, micros, fromSql));
     }
 
@@ -47,10 +53,14 @@ final class NamedStatements {
     }
 
     void remove(String name) {
-        all.remove(name);
+        Named gone = all.remove(name);
+        if (gone != null) {
+            memory.forget(gone.handle());
+        }
     }
 
     void clear() {
+        all.values().forEach(named -> memory.forget(named.handle()));
         all.clear();
     }
 

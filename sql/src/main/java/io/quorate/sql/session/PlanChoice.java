@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.plan.Planner;
+import java.lang.ref.WeakReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,11 @@ final class PlanChoice {
     /// What is known of the generic plan that was chosen from last.
     private @Nullable Judgement judgement;
 
-    private record Judgement(PhysicalPlan generic, boolean dependsOnValues, double cost) {
+    /// Does not keep a plan alive that its statement has dropped.
+    private record Judgement(
+            WeakReference<PhysicalPlan> generic, boolean dependsOnValues, double cost) {
         Judgement(PhysicalPlan generic, Planner planner) {
-            this(generic, generic.dependsOnValues(), planner.costOf(generic));
+            this(new WeakReference<>(generic), generic.dependsOnValues(), planner.costOf(generic));
         }
     }
 
@@ -53,7 +56,7 @@ final class PlanChoice {
             return mode.equals(CUSTOM);
         }
         Judgement known = judgement;
-        if (known == null || known.generic() != generic) {
+        if (known == null || known.generic().get() != generic) {
             known = new Judgement(generic, planner);
             judgement = known;
         }

@@ -4,7 +4,10 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.api.Client;
@@ -31,11 +34,13 @@ import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.setting.DerivedSettings;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.setting.StatementSettings;
+import io.quorate.sql.spill.HeapSize;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeBinary;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +55,9 @@ public final class SqlSession implements Session {
 
     static final int[] UNDECLARED = {};
 
+    /// A notice with its encoded message, besides its texts.
+    private static final int NOTICE_BYTES = 256;
+
     private final Services services;
     private final String user;
     private final int processId;
@@ -61,11 +69,13 @@ public final class SqlSession implements Session {
     private final CallEnvironment calls;
     private final Utilities utilities;
     private final KnownPlans known;
-    private final NamedStatements named = new NamedStatements();
+    private final NamedStatements named;
+    private final SessionMemory memory;
+    private final Reservation noticeMemory;
     private final Cursors cursors = new Cursors(this);
     private final Activity activity;
     private final Cancels cancels;
-    private final List<Notice> notices = new ArrayList<>();
+    private List<Notice> notices = new ArrayList<>();
     private boolean syncExpected;
 
     /// Whether a message of several statements is running; they form an implicit transaction block.
@@ -83,8 +93,25 @@ public final class SqlSession implements Session {
         this.user = user;
         this.processId = processId;
         this.onClose = onClose;
-        settings = new Settings(Map.of("session_authorization", user), this::notice);
-        startSettings.forEach(settings::start);
+        Schema schema = services.schemas().schema();
+        memory = new SessionMemory(services.limits().heap());
+        named = new NamedStatements(memory);
+        noticeMemory = memory.state().open("a notice");
+        settings =
+                new Settings(
+                        Map.of(
+                                "session_authorization",
+                                user,
+                                "max_connections",
+                                Integer.toString(services.limits().connectionsMax())),
+                        this::notice,
+                        memory.state());
+        try {
+            startSettings.forEach(settings::start);
+        } catch (RuntimeException refused) {
+            memory.close();
+            throw refused;
+        }
         activity = new Activity(services.env().clock(), client, applicationName());
         derived = new DerivedSettings(settings, services.catalogFunctions()::names, user);
         workspaces = new Workspaces(services, settings);
@@ -97,10 +124,11 @@ public final class SqlSession implements Session {
                         cursors,
                         this::newContext,
                         new TemporaryObjects(
-                                services.schemas().store(), services.schemas()::newId, processId));
-        calls =
-                new CallEnvironment(
-                        this, services, settings, transactions, services.schemas().schema());
+                                services.schemas().store(),
+                                services.schemas()::newId,
+                                processId,
+                                memory.state()));
+        calls = new CallEnvironment(this, services, settings, transactions, schema);
         utilities = new Utilities(this, services, settings, transactions, cursors);
         known = new KnownPlans(this, services, transactions);
     }
@@ -143,6 +171,8 @@ public final class SqlSession implements Session {
 
     @Override
     public List<ScriptStatement> parseScript(String sql) {
+        memory.forgetUnnamed();
+        memory.endStatements();
         activity.begins(sql, applicationName());
         List<ScriptStatement> only = known.findScript(sql);
         if (only != null) {
@@ -166,6 +196,14 @@ public final class SqlSession implements Session {
 
     @Override
     public Prepared prepare(String sql, int[] parameterTypes) {
+        memory.forgetUnnamed();
+        StatementHandle handle = parse(sql, parameterTypes);
+        memory.keepUnnamed(handle);
+        return handle;
+    }
+
+    private StatementHandle parse(String sql, int[] parameterTypes) {
+        memory.endStatements();
         activity.begins(sql, applicationName());
         StatementHandle handle = known.find(sql, parameterTypes);
         if (handle != null) {
@@ -194,7 +232,7 @@ public final class SqlSession implements Session {
     @Override
     public Prepared prepare(String name, String sql, int[] parameterTypes) {
         named.requireFree(name);
-        StatementHandle handle = (StatementHandle) prepare(sql, parameterTypes);
+        StatementHandle handle = parse(sql, parameterTypes);
         named.add(name, handle, sql, calls.clockMicros(), false);
         return handle;
     }
@@ -206,6 +244,9 @@ public final class SqlSession implements Session {
 
     @Override
     public void deallocate(String name) {
+        if (name.isEmpty()) {
+            memory.forgetUnnamed();
+        }
         named.remove(name);
     }
 
@@ -268,23 +309,32 @@ public final class SqlSession implements Session {
     @Override
     public Portal bind(Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
         StatementHandle handle = (StatementHandle) prepared;
+        return portal(handle, decode(handle, values, binary));
+    }
+
+    private @Nullable Object[] decode(
+            StatementHandle handle, List<@Nullable ByteSlice> values, boolean[] binary) {
         requireUsable(handle);
         if (handle.parameters().isEmpty()) {
-            return portal(handle, handle.literals());
+            return handle.literals();
         }
         @Nullable Object[] parameters = new Object[values.size()];
+        long bytes = 0;
         for (int i = 0; i < parameters.length; i++) {
             parameters[i] = decode(handle.parameters().get(i), values.get(i), binary[i], i + 1);
+            bytes += ValueSize.estimate(parameters[i]);
+            StatementMemory.need(bytes);
         }
-        return portal(handle, parameters);
+        return parameters;
     }
 
     @Override
     public Portal bind(
             String name, Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
-        Prepared current = revalidate(prepared);
-        BoundPortal portal = new BoundPortal(cursors, name, current, bind(current, values, binary));
-        cursors.add(portal, false, transactions.savepointCount());
+        StatementHandle current = (StatementHandle) revalidate(prepared);
+        @Nullable Object[] parameters = decode(current, values, binary);
+        BoundPortal portal = new BoundPortal(cursors, name, current, portal(current, parameters));
+        cursors.add(portal, HeapSize.of(parameters), false, transactions.savepointCount());
         return portal;
     }
 
@@ -296,6 +346,7 @@ public final class SqlSession implements Session {
     @Override
     public Prepared revalidate(Prepared prepared) {
         StatementHandle handle = (StatementHandle) prepared;
+        memory.use(handle);
         if (handle.isEmpty() || transactions.status() == TransactionStatus.FAILED) {
             return handle;
         }
@@ -319,6 +370,7 @@ public final class SqlSession implements Session {
 
     /// A portal over decoded parameters.
     Portal portal(StatementHandle handle, @Nullable Object[] parameters) {
+        memory.use(handle);
         if (handle.isEmpty()) {
             return new EmptyPortal();
         }
@@ -379,7 +431,12 @@ public final class SqlSession implements Session {
 
     @Override
     public <T> T attend(Supplier<T> request) {
-        return cancels.attend(request);
+        try {
+            return memory.statement().call(() -> cancels.attend(request));
+        } finally {
+            memory.endStatements();
+            cursors.chargeUnnamed();
+        }
     }
 
     @Override
@@ -397,8 +454,9 @@ public final class SqlSession implements Session {
         if (notices.isEmpty()) {
             return List.of();
         }
-        List<Notice> taken = List.copyOf(notices);
-        notices.clear();
+        List<Notice> taken = notices;
+        notices = new ArrayList<>();
+        noticeMemory.release();
         return taken;
     }
 
@@ -407,6 +465,7 @@ public final class SqlSession implements Session {
         try {
             transactions.rollback();
         } finally {
+            memory.close();
             workspaces.closeAll();
             onClose.run();
         }
@@ -447,6 +506,10 @@ public final class SqlSession implements Session {
         }
     }
 
+    SessionMemory memory() {
+        return memory;
+    }
+
     Workspaces workspaces() {
         return workspaces;
     }
@@ -472,6 +535,12 @@ public final class SqlSession implements Session {
         if (!settings.admits(notice)) {
             return;
         }
+        String detail = notice.detail();
+        noticeMemory.grow(
+                NOTICE_BYTES
+                        + 4L
+                                * (notice.message().length()
+                                        + (detail == null ? 0 : detail.length())));
         notices.add(notice);
     }
 
@@ -514,6 +583,7 @@ public final class SqlSession implements Session {
 
     /// The plan for all values: the handle's own if the schema is still the one it was made for.
     PhysicalPlan planOf(StatementHandle handle, Schema schema) {
+        memory.use(handle);
         PhysicalPlan known = handle.planFor(schema, searchPath());
         if (known != null) {
             return known;
@@ -552,6 +622,7 @@ public final class SqlSession implements Session {
         } catch (QuorateException error) {
             throw error;
         } catch (InvariantBroken | RuntimeException broken) {
+            InternalErrors.rethrowIfFatal(broken);
             log.error("a statement cannot be planned: {}", statement, broken);
             throw new QuorateException(
                     ErrorCode.INTERNAL_ERROR, "the statement cannot be planned: " + broken, broken);
@@ -567,6 +638,7 @@ public final class SqlSession implements Session {
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
+        memory.statement().plan().release();
         BindContext context = new BindContext(schema, searchPath(), format());
         return planning(
                 statement,

@@ -6,11 +6,13 @@ import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.cache.KnownPlan;
+import io.quorate.sql.cache.PlanSpace;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.type.SqlType;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     private final boolean returnsRows;
     private final List<ResultColumn> columns;
     private final @Nullable Object[] literals;
-    private final @Nullable KnownPlan known;
+    private @Nullable KnownPlan known;
     private List<SqlType> parameterTypes = List.of();
 
     // Made when first asked for.
@@ -39,6 +41,16 @@ final class StatementHandle implements Prepared, ScriptStatement {
 
     /// For plans of single runs; null until one is made.
     private @Nullable BoundStatement bound;
+
+    private boolean hasPlan;
+    private boolean writes;
+    private long treeBytes;
+    private long planBytes;
+
+    /// A dropped plan serves again while something else, such as the plan cache, keeps it alive.
+    private @Nullable Dropped dropped;
+
+    private record Dropped(WeakReference<PhysicalPlan> plan, WeakReference<Schema> schema) {}
 
     /// For a statement with a plan.
     static StatementHandle ofRows(
@@ -82,6 +94,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
                         known,
                         literals);
         handle.planned(plan, schema, session.searchPath());
+        handle.planBytes = known.bytes();
         return handle;
     }
 
@@ -132,6 +145,10 @@ final class StatementHandle implements Prepared, ScriptStatement {
 
     void planned(PhysicalPlan newPlan, Schema schema, List<String> searchPath) {
         plan = newPlan;
+        hasPlan = true;
+        writes = newPlan.writes();
+        planBytes = PlanSpace.planBytes();
+        dropped = null;
         bound = null;
         plannedFor = schema;
         plannedPath = searchPath;
@@ -141,6 +158,11 @@ final class StatementHandle implements Prepared, ScriptStatement {
 
     /// The plan, if it was made for just this schema and search path.
     @Nullable PhysicalPlan planFor(Schema schema, List<String> searchPath) {
+        if (dropped != null) {
+            plan = dropped.plan().get();
+            plannedFor = dropped.schema().get();
+            dropped = null;
+        }
         return plannedFor == schema && plannedPath.equals(searchPath) ? plan : null;
     }
 
@@ -170,18 +192,49 @@ final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     boolean writes() {
-        return plan != null && plan.writes();
+        return writes;
     }
 
     boolean hasPlan() {
-        return plan != null;
+        return hasPlan;
+    }
+
+    long planBytes() {
+        return planBytes;
+    }
+
+    /// 0 until it is measured.
+    long treeBytes() {
+        return treeBytes;
+    }
+
+    void treeBytes(long bytes) {
+        treeBytes = bytes;
+    }
+
+    /// Frees the plan; the next run makes it again.
+    void dropPlan() {
+        if (plan != null && plannedFor != null) {
+            dropped = new Dropped(new WeakReference<>(plan), new WeakReference<>(plannedFor));
+        }
+        plan = null;
+        plannedFor = null;
+        bound = null;
+        known = null;
+    }
+
+    /// Frees the syntax tree of a statement that is all of its text. False if it had none.
+    boolean dropTree() {
+        boolean hadTree = statement != null;
+        statement = null;
+        return hadTree;
     }
 
     /// The tree; the empty statement has none.
     Statement statement() {
         Statement tree = statement;
         if (tree == null) {
-            tree = Parser.parseScript(text).getFirst().statement();
+            tree = TableCopies.withoutInto(Parser.parseScript(text).getFirst().statement());
             statement = tree;
         }
         return tree;

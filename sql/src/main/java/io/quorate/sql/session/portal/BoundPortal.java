@@ -64,6 +64,9 @@ public final class BoundPortal extends NamedPortal {
                 remainder == null
                         ? source.execute(rowsMax, counting)
                         : replay(remainder, rowsMax, counting);
+        if (outcome instanceof Outcome.Suspended) {
+            owner.suspended(name());
+        }
         if (returnsRows() || statement().isEmpty()) {
             state = outcome instanceof Outcome.Suspended ? State.SUSPENDED : State.EXHAUSTED;
         }

@@ -12,6 +12,9 @@ public interface PortalOwner {
     /// Called before a portal's first execution.
     void starting(Prepared statement);
 
+    /// The portal keeps its read buffers. Throws if there is no memory for them.
+    void suspended(String name);
+
     void closed(String name);
 
     Workspace openWorkspace();

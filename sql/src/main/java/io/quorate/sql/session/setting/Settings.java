@@ -2,6 +2,8 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
@@ -28,6 +30,9 @@ public final class Settings {
     private static final Pattern NAME_PART =
             Pattern.compile("[A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*");
 
+    /// The entries of a setting in all maps.
+    private static final int ENTRY_BYTES = 256;
+
     private final Map<String, SettingDefinition> definitions = new TreeMap<>(SettingCatalog.ALL);
     private final Consumer<Notice> notices;
 
@@ -42,6 +47,14 @@ public final class Settings {
 
     private long version;
 
+    private final Reservation memory;
+
+    /// Of custom names, and of values beyond the defaults.
+    private long valueBytes;
+
+    /// Of the values that the end of the transaction may restore.
+    private long undoBytes;
+
     // Caches; null after a change.
     private @Nullable Map<String, String> reported;
     private @Nullable StatementSettings forStatements;
@@ -55,10 +68,23 @@ public final class Settings {
     /// A transaction's changes up to a savepoint, or up to a statement that may be retried.
     public record Mark(Map<String, String> values, Map<String, String> onCommit) {
         private static final Mark UNCHANGED = new Mark(Map.of(), Map.of());
+
+        /// What it holds beyond the mark before it.
+        @SuppressWarnings("ReferenceEquality") // An equal copy takes memory of its own.
+        public long bytesBeyond(@Nullable Mark earlier) {
+            long bytes = 0;
+            for (Map.Entry<String, String> entry : values.entrySet()) {
+                boolean isShared =
+                        earlier != null && earlier.values.get(entry.getKey()) == entry.getValue();
+                bytes += ENTRY_BYTES / 4 + (isShared ? 0 : bytesOf(entry.getValue()));
+            }
+            return bytes;
+        }
     }
 
     /// @param readOnly further read-only settings, whose values depend on the session or the node
-    public Settings(Map<String, String> readOnly, Consumer<Notice> notices) {
+    public Settings(Map<String, String> readOnly, Consumer<Notice> notices, MemoryAccount account) {
+        memory = account.open("a setting");
         this.notices = notices;
         readOnly.forEach((name, value) ->
                 definitions.put(
@@ -143,6 +169,8 @@ public final class Settings {
         if (!onRollback.isEmpty()) {
             (committed ? onCommit : onRollback).forEach(this::change);
             onRollback.clear();
+            undoBytes = 0;
+            recount();
             onCommit.clear();
             resetTransactionModes();
         }
@@ -222,7 +250,11 @@ public final class Settings {
                     "configuration parameter name \"" + name + "\" is not valid in PostgreSQL");
         }
         // As in PostgreSQL, a custom setting stays defined after a rollback.
-        values.putIfAbsent(key(name), "");
+        if (!values.containsKey(key(name))) {
+            memory.grow(ENTRY_BYTES + bytesOf(name));
+            valueBytes += ENTRY_BYTES + bytesOf(name);
+            values.put(key(name), "");
+        }
         return new SettingDefinition(name, "", Effect.APPLIED, ValueRule.Input::value);
     }
 
@@ -265,21 +297,34 @@ public final class Settings {
 
     private void put(String key, String value, boolean local) {
         String before = require(key);
-        onRollback.putIfAbsent(key, before);
+        memory.grow(bytesOf(value));
+        boolean isSaved = onRollback.putIfAbsent(key, before) == null;
         if (local) {
-            onCommit.putIfAbsent(key, before);
+            isSaved |= onCommit.putIfAbsent(key, before) == null;
         } else {
             onCommit.remove(key);
         }
+        undoBytes += isSaved ? bytesOf(before) : 0;
         change(key, value);
     }
 
     private void change(String key, String value) {
-        if (!value.equals(values.put(key, value))) {
+        String before = values.put(key, value);
+        valueBytes += bytesOf(value) - (before == null ? 0 : bytesOf(before));
+        recount();
+        if (!value.equals(before)) {
             version++;
             forStatements = null;
             reported = null;
         }
+    }
+
+    private void recount() {
+        memory.force(Math.max(0, valueBytes + undoBytes));
+    }
+
+    private static long bytesOf(String text) {
+        return 2L * text.length();
     }
 
     private void warn(ErrorCode code, String message) {
