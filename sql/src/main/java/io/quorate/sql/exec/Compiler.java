@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Certainty;
@@ -13,6 +14,7 @@ import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -235,12 +237,14 @@ public final class Compiler {
             case 2 -> {
                 Evaluator left = arguments[0];
                 Evaluator right = arguments[1];
-                return (frame, row) ->
-                        implementation.call(
-                                frame.call(),
-                                new Object[] {
-                                    left.evaluate(frame, row), right.evaluate(frame, row)
-                                });
+                return (frame, row) -> {
+                    Object first = left.evaluate(frame, row);
+                    Object second =
+                            ValueSize.estimate(first) < StatementMemory.LARGE_BYTES
+                                    ? right.evaluate(frame, row)
+                                    : right.evaluateBeside(first, frame, row);
+                    return implementation.call(frame.call(), new Object[] {first, second});
+                };
             }
             default -> {
                 return (frame, row) ->

@@ -3,6 +3,8 @@ package io.quorate.sql.exec;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.Deferral;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +26,10 @@ public final class DeferredDuties {
     private final Set<ByteSlice> referringKeys = new TreeSet<>();
 
     private int indexed;
+
+    /// Kept until the transaction ends or rolls back, since savepoints keep checks that are done.
+    private final Reservation memory;
+
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
 
@@ -31,15 +37,21 @@ public final class DeferredDuties {
     public static final class Mark {
         private final List<KeyDuties.Duty> owed;
         private final int count;
+        private final long bytes;
         private final @Nullable Boolean allDeferred;
         private final Map<Long, Boolean> deferred;
 
         private Mark(DeferredDuties of) {
             owed = of.owed;
             count = owed.size();
+            bytes = of.memory.bytes();
             allDeferred = of.allDeferred;
             deferred = of.deferred;
         }
+    }
+
+    public DeferredDuties(MemoryAccount account) {
+        memory = account.open("the queue of deferred constraint checks");
     }
 
     public Mark mark() {
@@ -49,6 +61,7 @@ public final class DeferredDuties {
     public void rollbackTo(Mark mark) {
         mark.owed.subList(mark.count, mark.owed.size()).clear();
         replace(mark.owed);
+        memory.resize(mark.bytes);
         allDeferred = mark.allDeferred;
         deferred = mark.deferred;
     }
@@ -71,6 +84,7 @@ public final class DeferredDuties {
 
     /// The transaction is over.
     public void clear() {
+        memory.release();
         replace(new ArrayList<>());
         allDeferred = null;
         deferred = Map.of();
@@ -109,6 +123,11 @@ public final class DeferredDuties {
 
     /// Takes over what may wait.
     void takeFrom(Collection<? extends KeyDuties.Duty> duties, long countMax) {
+        for (KeyDuties.Duty duty : duties) {
+            if (isDeferred(duty)) {
+                memory.grow(KeyDuties.bytesOf(duty));
+            }
+        }
         duties.removeIf(duty -> isDeferred(duty) && owed.add(duty));
         if (owed.size() > countMax) {
             throw new QuorateException(

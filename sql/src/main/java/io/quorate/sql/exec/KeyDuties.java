@@ -5,6 +5,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Deferral;
@@ -12,6 +13,7 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.spill.HeapSize;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.KeyEncoding;
@@ -124,6 +126,27 @@ final class KeyDuties {
     /// The row keys of `referring`; built when a row first moves to another key.
     private @Nullable Set<ByteSlice> referringKeys;
 
+    /// Of the checks that were queued since the queues were last empty.
+    private long queuedBytes;
+
+    /// What a pending check keeps alive.
+    static long bytesOf(Duty duty) {
+        return HeapSize.MAP_ENTRY
+                + switch (duty) {
+                    case Referring each -> HeapSize.of(each.rowKey()) + HeapSize.of(each.row());
+                    case Gone each ->
+                            HeapSize.of(each.oldRow())
+                                    + (each.newRow() == null ? 0 : HeapSize.of(each.newRow()));
+                    case Distinct each -> HeapSize.of(each.row());
+                };
+    }
+
+    private void queue(Duty duty) {
+        queuedBytes = (size() == 0 ? 0 : queuedBytes) + bytesOf(duty);
+        StatementMemory.need(queuedBytes);
+        add(duty);
+    }
+
     void add(Duty duty) {
         switch (duty) {
             case Referring each -> referring.add(each);
@@ -135,7 +158,7 @@ final class KeyDuties {
     /// A row has an entry in an index that takes the same values twice, for a constraint that does not.
     void entered(PlanNode.ChangedTable table, IndexDescriptor index, @Nullable Object[] row) {
         if (hasAll(row, table.rows().table().positionsOf(index))) {
-            distinct.add(new Distinct(table, index, row));
+            queue(new Distinct(table, index, row));
         }
     }
 
@@ -148,7 +171,7 @@ final class KeyDuties {
     void deleted(PlanNode.ChangedTable table, @Nullable Object[] row) {
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
             if (hasAll(row, dependent.referenced())) {
-                gone.add(new Gone(table, dependent, row, null));
+                queue(new Gone(table, dependent, row, null));
             }
         }
     }
@@ -172,7 +195,7 @@ final class KeyDuties {
             if (hasAll(oldRow, dependent.referenced())
                     && (differ(descriptor, oldRow, newRow, dependent.referenced())
                             || differInForm(descriptor, oldRow, newRow, dependent.referenced()))) {
-                gone.add(new Gone(table, dependent, oldRow, newRow));
+                queue(new Gone(table, dependent, oldRow, newRow));
             }
         }
     }
@@ -198,7 +221,7 @@ final class KeyDuties {
             nulls += row[position] == null ? 1 : 0;
         }
         if (nulls == 0) {
-            referring.add(new Referring(table, reference, rowKey, row));
+            queue(new Referring(table, reference, rowKey, row));
             if (referringKeys != null) {
                 referringKeys.add(rowKey);
             }

@@ -127,7 +127,8 @@ public final class SqlSession implements Session {
                                 services.schemas().store(),
                                 services.schemas()::newId,
                                 processId,
-                                memory.state()));
+                                memory.state()),
+                        memory);
         calls = new CallEnvironment(this, services, settings, transactions, schema);
         utilities = new Utilities(this, services, settings, transactions, cursors);
         known = new KnownPlans(this, services, transactions);

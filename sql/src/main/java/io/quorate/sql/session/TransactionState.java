@@ -3,6 +3,7 @@ package io.quorate.sql.session;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL takes its snapshot then.
 final class TransactionState {
     private static final int TRIES = 100;
+    private static final int SAVEPOINT_BYTES = 192;
 
     private final TransactionManager manager;
     private final SchemaManager schemas;
@@ -36,7 +38,8 @@ final class TransactionState {
     private final Cursors cursors;
     private final Supplier<ExecutionContext> contexts;
     private final List<Savepoint> savepoints = new ArrayList<>();
-    private final DeferredDuties deferred = new DeferredDuties();
+    private final DeferredDuties deferred;
+    private final Reservation savepointMemory;
     private final TemporaryObjects temporary;
     private final SchemaGuard guard;
     private boolean explicit;
@@ -49,12 +52,14 @@ final class TransactionState {
     private int hiddenRows;
     private long number;
 
+    /// @param bytes of this savepoint and those before it
     private record Savepoint(
             String name,
             int mark,
             DeferredDuties.Mark owed,
             TemporaryObjects.State temporary,
-            Settings.Mark settings) {}
+            Settings.Mark settings,
+            long bytes) {}
 
     /// @param contexts makes one for a new statement of this transaction
     TransactionState(
@@ -63,7 +68,10 @@ final class TransactionState {
             Settings settings,
             Cursors cursors,
             Supplier<ExecutionContext> contexts,
-            TemporaryObjects temporary) {
+            TemporaryObjects temporary,
+            SessionMemory memory) {
+        deferred = new DeferredDuties(memory.running());
+        savepointMemory = memory.state().open("a savepoint");
         this.temporary = temporary;
         this.contexts = contexts;
         this.cursors = cursors;
@@ -242,25 +250,34 @@ final class TransactionState {
 
     void savepoint(String name) {
         Transaction open = forStatement(schema());
+        Savepoint last = savepoints.isEmpty() ? null : savepoints.getLast();
+        Settings.Mark changed = settings.mark();
+        savepointMemory.grow(
+                SAVEPOINT_BYTES
+                        + changed.bytesBeyond(last == null ? null : last.settings())
+                        + (last != null && last.temporary() == temporary.mark()
+                                ? 0
+                                : temporary.markBytes()));
         savepoints.add(
                 new Savepoint(
                         name,
                         open.savepoint(),
                         deferred.mark(),
                         temporary.mark(),
-                        settings.mark()));
+                        changed,
+                        savepointMemory.bytes()));
     }
 
     void release(String name) {
         int index = indexOf(name);
-        savepoints.subList(index, savepoints.size()).clear();
+        keepSavepoints(index);
         cursors.release(index);
     }
 
     void rollbackTo(String name) {
         int index = indexOf(name);
         Savepoint savepoint = savepoints.get(index);
-        savepoints.subList(index + 1, savepoints.size()).clear();
+        keepSavepoints(index + 1);
         Transaction open = Check.present(transaction, "a savepoint belongs to a transaction");
         open.rollbackTo(savepoint.mark());
         deferred.rollbackTo(savepoint.owed());
@@ -272,6 +289,13 @@ final class TransactionState {
         }
         failed = false;
         cursors.rollbackTo(index);
+    }
+
+    private void keepSavepoints(int count) {
+        while (savepoints.size() > count) {
+            savepoints.removeLast();
+        }
+        savepointMemory.resize(count == 0 ? 0 : savepoints.getLast().bytes());
     }
 
     int savepointCount() {
@@ -349,7 +373,7 @@ final class TransactionState {
         transaction = null;
         changes = null;
 
-        savepoints.clear();
+        keepSavepoints(0);
         deferred.clear();
         temporary.end(committed);
         explicit = false;
