@@ -135,6 +135,7 @@ final class TransactionState {
     /// The transaction for a statement bound against `bound`, with a snapshot not older than that
     /// schema.
     Transaction forStatement(Schema bound) {
+        applyLockTimeout();
         Transaction open = transaction;
         if (open == null) {
             startImplicit();
@@ -185,6 +186,7 @@ final class TransactionState {
 
     /// The schema changes of this transaction.
     SchemaTransaction changes() {
+        applyLockTimeout();
         SchemaTransaction own = changes;
         if (own == null) {
             own =
@@ -308,6 +310,7 @@ final class TransactionState {
 
     /// Commits and forgets the transaction. False if it had failed, and so was rolled back.
     boolean commit() {
+        applyLockTimeout();
         if (failed) {
             rollback();
             return false;
@@ -388,6 +391,13 @@ final class TransactionState {
     private void startImplicit() {
         if (!explicit && !implicit) {
             implicit = true;
+        }
+    }
+
+    /// `lock_timeout` may have changed since the transaction began.
+    private void applyLockTimeout() {
+        if (transaction != null) {
+            transaction.setLockTimeout(settings.forStatements().lockTimeoutMillis());
         }
     }
 
