@@ -26,6 +26,7 @@ import io.quorate.sql.ddl.TemporaryRows;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.plan.Planner;
+import io.quorate.sql.session.CatalogUpgrade;
 import io.quorate.sql.session.Services;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.spill.NodeMemory;
@@ -55,6 +56,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final TemporaryFiles files;
     private final ClusterStages stages;
     private final Services services;
+    private final CatalogUpgrade upgrade = new CatalogUpgrade();
     private final ConnectionSlots slots;
     private final AtomicInteger sessionsOpened = new AtomicInteger();
     private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
@@ -248,6 +250,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             throw new QuorateException(
                     ErrorCode.INVALID_CATALOG_NAME, "database \"" + database + "\" does not exist");
         }
+        upgrade.runOnce(schemas, () -> newSession(user, Map.of(), client));
+        return newSession(user, settings, client);
+    }
+
+    private Session newSession(String user, Map<String, String> settings, Client client) {
         int processId = ClusterSessions.processId(env.node(), sessionsOpened.incrementAndGet());
         slots.acquire();
         try {

@@ -2,28 +2,95 @@ package io.quorate.sql.algebra;
 
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.HashSet;
 import java.util.List;
 
 /// Whether conditions that hold for a row imply another one: what an index with a predicate must know
-/// before it is used. Finds what is the same, `IS NOT NULL` behind strict operators, and bounds.
+/// before it is used. Finds what is the same, `IS NOT NULL` behind strict operators, and bounds,
+/// through AND, OR and IN.
 public final class Implication {
+    /// Longer lists are only compared as sets, as comparing each pair is quadratic.
+    private static final int EXPANDED_LIST_MAX = 100;
+
     private Implication() {}
 
     /// @param given conditions that all hold
     public static boolean holds(List<Expr> given, Expr wanted) {
-        return Exprs.conjuncts(wanted).stream()
-                .allMatch(each -> given.stream().anyMatch(known -> implies(known, each)));
+        return Exprs.conjuncts(wanted).stream().allMatch(each -> follows(Exprs.and(given), each));
+    }
+
+    private static boolean follows(Expr given, Expr goal) {
+        if (given.equals(goal)) {
+            return true;
+        }
+        Expr known = simplified(given);
+        Expr wanted = simplified(goal);
+        if (wanted instanceof Expr.And) {
+            return wanted.children().stream().allMatch(each -> follows(known, each));
+        }
+        if (known instanceof Expr.Or) {
+            return known.children().stream().allMatch(each -> follows(each, wanted));
+        }
+        return (known instanceof Expr.And
+                        && known.children().stream().anyMatch(each -> follows(each, wanted)))
+                || (wanted instanceof Expr.Or
+                        && wanted.children().stream().anyMatch(each -> follows(known, each)))
+                || implies(known, wanted);
+    }
+
+    /// One spelling for conditions that are true for the same rows.
+    private static Expr simplified(Expr condition) {
+        return switch (condition) {
+            case Expr.IsTruth test when !test.negated() ->
+                    test.truth() ? test.operand() : new Expr.Not(test.operand());
+            case Expr.Call call
+                    when (call.callee().isOperator("=") || call.callee().isOperator("<>"))
+                            && call.children().getLast()
+                                    instanceof Expr.Constant(Boolean value, SqlType _) ->
+                    value == call.callee().isOperator("=")
+                            ? call.children().getFirst()
+                            : new Expr.Not(call.children().getFirst());
+            case Expr.InList list
+                    when !list.negated() && list.values().size() <= EXPANDED_LIST_MAX ->
+                    anyOf(list.equality(), list.operand(), list.values());
+            case Expr.QuantifiedArray any
+                    when !any.all()
+                            && any.array() instanceof Expr.ArrayOf array
+                            && array.children().size() <= EXPANDED_LIST_MAX
+                            && array.children().stream().noneMatch(each -> each.type().isArray()) ->
+                    anyOf(any.operator(), any.left(), array.children());
+            default -> condition;
+        };
+    }
+
+    private static Expr anyOf(Callee operator, Expr operand, List<Expr> values) {
+        return new Expr.Or(
+                values.stream()
+                        .<Expr>map(value -> new Expr.Call(operator, List.of(operand, value)))
+                        .toList());
     }
 
     private static boolean implies(Expr known, Expr wanted) {
         if (known.equals(wanted)) {
             return true;
         }
+        if (known instanceof Expr.InList some
+                && wanted instanceof Expr.InList all
+                && some.negated() == all.negated()
+                && some.equality().equals(all.equality())
+                && some.operand().equals(all.operand())) {
+            return some.negated()
+                    ? new HashSet<>(some.values()).containsAll(all.values())
+                    : new HashSet<>(all.values()).containsAll(some.values());
+        }
         if (!(known instanceof Expr.Call call) || call.callee().operator() == null) {
             return false;
         }
         if (wanted instanceof Expr.IsNull isNull && isNull.negated()) {
-            return call.callee().strict() && call.children().contains(isNull.operand());
+            return isNull.operand().type().kind() != TypeKind.RECORD
+                    && call.callee().strict()
+                    && call.children().contains(isNull.operand());
         }
         return isComparison(call)
                 && wanted instanceof Expr.Call other

@@ -8,7 +8,6 @@ import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundQuery;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.catalog.ColumnDescriptor;
@@ -30,7 +29,6 @@ import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,21 +85,8 @@ public final class Binder {
         };
     }
 
-    /// Binds the query of a view.
-    public BoundView bindView(Query query, BindContext context) {
-        if (changesData(query)) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "views must not contain data-modifying statements in WITH");
-        }
-        Binding binding = binding(context);
-        Scope scope = Scope.empty(new Closure(), List.of());
-        BoundRel bound = new QueryBinder(binding).bind(query, scope, true);
-        if (!binding.parameters().finished().isEmpty()) {
-            throw new QuorateException(ErrorCode.UNDEFINED_PARAMETER, "there is no parameter $1");
-        }
-        return new BoundView(
-                new Stars(binding).spreadOut(query), bound.columns(), binding.relations());
+    public DefinitionBinder definitions(BindContext context) {
+        return new DefinitionBinder(functions, context);
     }
 
     /// Which columns of a view take changes; null where it takes none at all.
@@ -128,28 +113,9 @@ public final class Binder {
                         .anyMatch(table -> table.statement() instanceof DataStatement);
     }
 
-    /// @param query with every `*` of its select lists spread out
-    /// @param relations the oids of those it names
-    public record BoundView(Query query, List<OutputColumn> columns, Set<Long> relations) {
-        public BoundView {
-            columns = List.copyOf(columns);
-            relations = Set.copyOf(relations);
-        }
-    }
-
-    /// Checks the DEFAULT of a column and answers its expression, which stands over no row.
-    public Expr bindDefault(Expression expression, ColumnDescriptor column, BindContext context) {
-        return new TableExpressions(binding(context)).defaultOf(expression, column);
-    }
-
     /// The default of a column; NULL where it has none.
     public Expr defaultOf(ColumnDescriptor column, BindContext context) {
         return new TableExpressions(binding(context)).defaultOf(column);
-    }
-
-    /// Checks a CHECK condition and answers its expression over the table's row.
-    public Expr bindCheck(Expression expression, TableDescriptor table, BindContext context) {
-        return new TableExpressions(binding(context)).check(expression, table);
     }
 
     /// The computed columns of a table, over its row.
@@ -215,16 +181,11 @@ public final class Binder {
         }
     }
 
-    /// Throws what a CHECK condition of a domain over `type` is refused with.
-    public void checkDomain(SqlType type, Expression condition, BindContext context) {
-        new Domains(binding(context)).condition(condition, type);
-    }
-
     private Binding binding(BindContext context) {
         return new Binding(functions, context, new ParameterTypes(List.of()), OpenLiterals.none());
     }
 
-    private static BoundQuery query(Binding binding, Query query) {
+    static BoundQuery query(Binding binding, Query query) {
         Scope scope = Scope.empty(new Closure(), List.of());
         BoundRel bound = new QueryBinder(binding).bind(query, scope, true);
         boolean[] locks = new boolean[1];

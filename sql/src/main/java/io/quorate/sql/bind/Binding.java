@@ -2,14 +2,15 @@ package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.stored.Resolution;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What the binders of one statement share. For one thread.
@@ -22,7 +23,8 @@ final class Binding {
     private final @Nullable Binding outer;
     // Looked up by object only, never walked.
     private final Map<Expr, NamePlace> places = new IdentityHashMap<>();
-    private final Set<Long> relations = new TreeSet<>();
+    private List<StoredQuery.Source> sources = List.of();
+    private @Nullable Resolution resolution;
     private int commonTables;
     private @Nullable With statementWith;
 
@@ -42,11 +44,13 @@ final class Binding {
         this.outer = null;
     }
 
-    /// For the query of a view in a statement, in the search path of its maker.
-    private Binding(Binding outer, ViewDescriptor view) {
+    /// For a stored query; `view` is null if the query is the whole statement.
+    private Binding(Binding outer, StoredQuery query, @Nullable ViewDescriptor view) {
+        this.sources = query.sources();
+        this.resolution = view == null ? outer.resolution : null;
         this.functions = outer.functions;
         this.context =
-                new BindContext(outer.context.schema(), view.searchPath(), outer.context.format());
+                new BindContext(outer.context.schema(), query.searchPath(), outer.context.format());
         this.parameters = outer.parameters;
         this.literals = outer.literals;
         this.view = view;
@@ -65,17 +69,31 @@ final class Binding {
                         position);
             }
         }
-        return new Binding(this, inner);
+        return new Binding(this, inner.query(), inner);
     }
 
-    /// Notes that the statement, or the view's query, names a relation.
-    void reads(Relation relation) {
-        relations.add(relation.oid());
+    Binding ofStored(StoredQuery query) {
+        return new Binding(this, query, null);
     }
 
-    /// The oids of the relations that were named, those that a view names left out.
-    Set<Long> relations() {
-        return Set.copyOf(relations);
+    /// An entry of the stored query's range table; null if there is none at that index.
+    StoredQuery.@Nullable Source source(int index) {
+        return index >= 0 && index < sources.size() ? sources.get(index) : null;
+    }
+
+    void recordIn(@Nullable Resolution target) {
+        resolution = target;
+    }
+
+    /// Null unless a definition is being stored or shown.
+    @Nullable Resolution resolution() {
+        return resolution;
+    }
+
+    void record(Consumer<Resolution> finding) {
+        if (resolution != null) {
+            finding.accept(resolution);
+        }
     }
 
     Functions functions() {

@@ -91,11 +91,16 @@ final class Coercer {
         }
         if (expr instanceof Constant constant && isUnknown(expr)) {
             binding.literals().read(type, coercion);
-            return new Constant(
-                    Errors.at(
-                            position,
-                            () -> coercion.apply(constant.value(), binding.context().format())),
-                    type);
+            Constant typed =
+                    new Constant(
+                            Errors.at(
+                                    position,
+                                    () ->
+                                            coercion.apply(
+                                                    constant.value(), binding.context().format())),
+                            type);
+            binding.record(found -> found.typed(constant, typed));
+            return typed;
         }
         if (expr instanceof Constant constant && constant.value() == null) {
             return Constant.nullOf(type);
@@ -197,6 +202,7 @@ final class Coercer {
             }
             children.add(coerced);
         }
+        binding.record(found -> found.composite(row, type));
         return new Expr.Row(children, type);
     }
 

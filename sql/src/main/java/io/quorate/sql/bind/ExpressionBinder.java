@@ -4,15 +4,20 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Numeric;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypeText;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,11 +85,14 @@ final class ExpressionBinder {
 
     /// May be of type unknown, for untyped literals and parameters.
     Expr bind(Expression expression) {
-        return switch (expression) {
-            case Expression.Atom atom -> atom(atom);
-            case Condition condition -> conditions.bind(condition);
-            case Compound compound -> compounds.bind(compound);
-        };
+        Expr bound =
+                switch (expression) {
+                    case Expression.Atom atom -> atom(atom);
+                    case Condition condition -> conditions.bind(condition);
+                    case Compound compound -> compounds.bind(compound);
+                };
+        binding.record(found -> found.bound(expression, bound));
+        return bound;
     }
 
     List<Expr> bindAll(List<Expression> expressions) {
@@ -128,7 +136,23 @@ final class ExpressionBinder {
             case Expression.Cast cast -> cast(cast);
             case Expression.Collate collate -> collate(collate);
             case Expression.Indirection indirection -> indirection(indirection);
-            case Expression.FunctionCall call -> calls.bind(call);
+            case Expression.FunctionCall call -> call(call);
+        };
+    }
+
+    private Expr call(Expression.FunctionCall call) {
+        return switch (BoundSql.read(call)) {
+            case null -> calls.bind(call);
+            case BoundSql.Value value -> value.decode(binding.context().schema());
+            case BoundSql.CompositeRow row -> bind(row.row(binding.context().schema()));
+            case BoundSql.OwnRow _ -> wholeRow(scope.tables().getFirst(), call.position());
+            case BoundSql.Expansion expansion -> bind(expansion.call());
+            case BoundSql.PartitionValue value -> {
+                SqlType type = bind(value.key()).type().withTypmod(-1);
+                yield type.kind().isString()
+                        ? new Constant(value.text(), SqlType.UNKNOWN)
+                        : new Constant(Partitioning.value(type, value.text()), type);
+            }
         };
     }
 
@@ -174,14 +198,35 @@ final class ExpressionBinder {
 
     private Expr cast(Expression.Cast cast) {
         SqlType type = TypeBinder.resolve(cast.type(), binding.context());
-        if (cast.operand() instanceof Compound.ArrayConstructor array
-                && array.elements().isEmpty()) {
-            return new Expr.ArrayOf(List.of(), type);
+        TypeDescriptor made = TypeBinder.made(cast.type(), binding.context());
+        if (made != null || !type.fields().isEmpty()) {
+            binding.record(
+                    found -> found.userType(cast.type(), made == null ? type.oid() : made.oid()));
         }
-        Expr value = coercer.to(bind(cast.operand()), type, CastContext.EXPLICIT, cast.position());
-        return TypeBinder.made(cast.type(), binding.context()) instanceof DomainType domain
+        Expr value = castTo(type, cast.operand(), cast.position());
+        return made instanceof DomainType domain
                 ? new Domains(binding).checked(value, domain)
                 : value;
+    }
+
+    /// The elements of `ARRAY[…]::t[]` are cast one by one, so that literals among them become constants.
+    private Expr castTo(SqlType type, Expression operand, int position) {
+        SqlType element = type.elementWithTypmod();
+        if (!(operand instanceof Compound.ArrayConstructor array)
+                || type.kind() != TypeKind.ARRAY
+                || element == null) {
+            return coercer.to(bind(operand), type, CastContext.EXPLICIT, position);
+        }
+        List<Expr> elements = new ArrayList<>();
+        for (Expression each : array.elements()) {
+            elements.add(
+                    each instanceof Compound.ArrayConstructor
+                            ? castTo(type, each, position)
+                            : bind(each));
+        }
+        SqlType target = elements.stream().anyMatch(each -> each.type().isArray()) ? type : element;
+        elements.replaceAll(each -> coercer.to(each, target, CastContext.EXPLICIT, position));
+        return new Expr.ArrayOf(elements, type);
     }
 
     private Expr collate(Expression.Collate collate) {
@@ -196,7 +241,14 @@ final class ExpressionBinder {
         Expr value = bind(indirection.base());
         List<Expression.Accessor> rest = indirection.accessors();
         while (!rest.isEmpty() && rest.getFirst() instanceof Expression.Accessor.Field field) {
-            value = FieldAccess.of(value, field.name(), field.position());
+            SqlType type = value.type();
+            binding.record(found -> found.field(field, type));
+            BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
+            value =
+                    FieldAccess.of(
+                            value,
+                            id == null ? field.name() : id.currentName(binding.context().schema()),
+                            field.position());
             rest = rest.subList(1, rest.size());
         }
         return rest.isEmpty()
@@ -216,12 +268,13 @@ final class ExpressionBinder {
         int position = reference.position();
         Scope.Column column = lookup(reference);
         if (column == null) {
-            Expr row = parts.size() == 1 ? wholeRow(parts.getFirst(), position) : null;
+            Expr row = parts.size() == 1 ? wholeRow(parts.getFirst(), reference) : null;
             if (row != null) {
                 return row;
             }
             throw undefined(parts, position);
         }
+        binding.record(found -> found.columns(reference, List.of(column.resolved())));
         return placed(column, position);
     }
 
@@ -239,6 +292,7 @@ final class ExpressionBinder {
 
     /// A reference of its own, so that its place can be told from others'.
     Expr placed(Scope.Column column, int position) {
+        column.use();
         Expr expr = column.expr();
         if (expr instanceof Expr.ColumnRef reference) {
             expr = new Expr.ColumnRef(reference.slot(), reference.type());
@@ -259,24 +313,31 @@ final class ExpressionBinder {
                     star.position());
         }
         String alias = star.qualifier().getFirst();
-        Expr row = wholeRow(alias, star.position());
+        Expr row = wholeRow(alias, star);
         if (row == null) {
             throw missingTable(alias, star.position());
         }
         return row;
     }
 
-    private @Nullable Expr wholeRow(String alias, int position) {
-        Scope.Table table = scope.findTable(null, alias, position);
+    private @Nullable Expr wholeRow(String alias, Expression reference) {
+        Scope.Table table = scope.findTable(null, alias, reference.position());
         if (table == null) {
             return null;
         }
+        List<Scope.Column> columns = table.columns().isEmpty() ? table.hidden() : table.columns();
+        RangeEntry.Origin origin = columns.isEmpty() ? null : columns.getFirst().origin();
+        binding.record(found -> found.wholeRow(reference, origin == null ? null : origin.entry()));
+        return wholeRow(table, reference.position());
+    }
+
+    private Expr wholeRow(Scope.Table table, int position) {
         if (table.whole() == Scope.WholeRow.VALUE) {
             return placed(table.columns().getFirst(), position);
         }
         return new Expr.Row(
-                table.columns().stream().map(column -> placed(column, position)).toList(),
-                table.columns().stream().map(Scope.Column::name).toList(),
+                table.row().stream().map(column -> placed(column, position)).toList(),
+                table.row().stream().map(Scope.Column::name).toList(),
                 table.whole() == Scope.WholeRow.OPTIONAL_RECORD);
     }
 

@@ -10,6 +10,7 @@ import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -19,6 +20,8 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.Sources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -100,13 +103,16 @@ final class FromBinder {
     }
 
     private Item plain(TableExpression element, Scope base) {
-        return switch (element) {
-            case TableExpression.TableReference table -> table(table, base);
-            case TableExpression.Subquery subquery -> subquery(subquery, base);
-            case TableExpression.FunctionTable function ->
-                    new FunctionTableBinder(binding, this).bind(function, base);
-            case TableExpression.Join join -> new JoinBinder(binding, this).bind(join, base);
-        };
+        Item item =
+                switch (element) {
+                    case TableExpression.TableReference table -> table(table, base);
+                    case TableExpression.Subquery subquery -> subquery(subquery, base);
+                    case TableExpression.FunctionTable function ->
+                            new FunctionTableBinder(binding, this).bind(function, base);
+                    case TableExpression.Join join ->
+                            new JoinBinder(binding, this).bind(join, base);
+                };
+        return RangeTable.recorded(binding, element, item);
     }
 
     /// The right side of a join.
@@ -129,7 +135,12 @@ final class FromBinder {
             return named(common.use(reference.position()), name.last(), reference.alias(), null);
         }
         Relation relation = relation(name);
-        binding.reads(relation);
+        binding.record(found -> found.relation(reference, relation));
+        return RangeTable.restored(
+                binding, reference, relation, current -> item(relation, current));
+    }
+
+    private Item item(Relation relation, TableExpression.TableReference reference) {
         if (withKeys && relation instanceof TableDescriptor table && table.query() != null) {
             throw Errors.error(
                     ErrorCode.WRONG_OBJECT_TYPE,
@@ -180,7 +191,7 @@ final class FromBinder {
             throw Errors.unsupported("locking the rows of such a view", reference.position());
         }
         Binding inner = binding.ofView(view, reference.position());
-        Query query = (Query) Parser.parseStatement(view.sql());
+        Query query = (Query) Parser.parseStatement(view.query().sql());
         BoundRel bound =
                 new QueryBinder(inner).bind(query, Scope.empty(new Closure(), List.of()), true);
         List<OutputColumn> columns = new ArrayList<>();
@@ -202,6 +213,10 @@ final class FromBinder {
 
     /// 42P01 where it does not exist.
     Relation relation(QualifiedName name) {
+        StoredQuery.Source source = binding.source(BoundSql.id(name));
+        if (source != null) {
+            return Sources.relation(source, binding.context().schema());
+        }
         List<String> qualifier = name.qualifier();
         String schema = qualifier.isEmpty() ? null : qualifier.getLast();
         Relation relation =

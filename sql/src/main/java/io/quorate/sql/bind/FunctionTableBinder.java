@@ -1,13 +1,17 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.bind.FromBinder.Item;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.Sources;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -26,7 +30,7 @@ final class FunctionTableBinder {
 
     Item bind(TableExpression.FunctionTable table, Scope base) {
         ExpressionBinder expressions = new ExpressionBinder(binding, base, Place.FROM);
-        List<TableExpression.TableFunction> functions = spread(table);
+        List<TableExpression.TableFunction> functions = table.calls();
         TableExpression.TableAlias alias = table.alias();
         List<Expr> calls = new ArrayList<>();
         List<Expr> values = new ArrayList<>();
@@ -38,6 +42,17 @@ final class FunctionTableBinder {
             }
             Expr row = new Expr.ColumnRef(calls.size(), call.type());
             calls.add(call);
+            binding.record(found -> found.firstColumn(written(function), columns.size()));
+            if (BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion) {
+                addStored(
+                        Check.present(
+                                binding.source(expansion.source()),
+                                "the range table has the entry"),
+                        row,
+                        values,
+                        columns);
+                continue;
+            }
             List<RowTypes.Field> fields = fields(function, call);
             if (!fields.isEmpty()) {
                 boolean defined = !function.columns().isEmpty();
@@ -59,7 +74,7 @@ final class FunctionTableBinder {
             values.add(new Expr.ColumnRef(calls.size(), SqlType.INT8));
             columns.add(OutputColumn.computed("ordinality", SqlType.INT8));
         }
-        String name = OutputNames.of(functions.getFirst().call());
+        String name = OutputNames.of(written(functions.getFirst()));
         Rel rel =
                 new Rel.TableFunction(
                         alias == null ? name : alias.name().text(), calls, table.ordinality());
@@ -77,23 +92,24 @@ final class FunctionTableBinder {
         return new Item(item.rel(), tables, item.columns(), item.lateral());
     }
 
-    /// `unnest(a, b)` is `ROWS FROM (unnest(a), unnest(b))`.
-    private static List<TableExpression.TableFunction> spread(TableExpression.FunctionTable table) {
-        TableExpression.TableFunction only = table.functions().getFirst();
-        if (table.functions().size() > 1
-                || !(only.call() instanceof Expression.FunctionCall call)
-                || !call.name().last().equals("unnest")
-                || call.arguments().size() < 2) {
-            return table.functions();
+    private static Expression written(TableExpression.TableFunction function) {
+        return BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion
+                ? expansion.call()
+                : function.call();
+    }
+
+    /// Adds the attributes that a composite result had when the query was stored; NULL for dropped ones.
+    private static void addStored(
+            StoredQuery.Source source, Expr row, List<Expr> values, List<OutputColumn> columns) {
+        int[] positions = Sources.positions(source, row.type());
+        for (int i = 0; i < positions.length; i++) {
+            values.add(
+                    positions[i] < 0
+                            ? Expr.Constant.nullOf(SqlType.TEXT)
+                            : FieldAccess.of(row, row.type().fields().get(positions[i]).name(), 0));
+            columns.add(
+                    OutputColumn.computed(source.columns().get(i).name(), values.getLast().type()));
         }
-        List<TableExpression.TableFunction> each = new ArrayList<>();
-        for (Expression.Argument argument : call.arguments()) {
-            Expression unnest =
-                    Expression.FunctionCall.special(
-                            "unnest", List.of(argument.value()), call.position());
-            each.add(new TableExpression.TableFunction(unnest, List.of(), only.position()));
-        }
-        return each;
     }
 
     private Expr call(TableExpression.TableFunction function, ExpressionBinder expressions) {

@@ -140,7 +140,7 @@ final class Grouping {
             }
             boolean all = true;
             for (int position : descriptor.positionsOf(descriptor.primary())) {
-                all &= isInEverySet(table.columns().get(position).expr());
+                all &= isInEverySet(table.row().get(position).expr());
             }
             if (all) {
                 return true;
@@ -150,7 +150,7 @@ final class Grouping {
     }
 
     private static boolean has(Scope.Table table, Expr.ColumnRef column) {
-        return table.columns().stream().anyMatch(each -> each.expr().equals(column));
+        return table.row().stream().anyMatch(each -> each.expr().equals(column));
     }
 
     private RuntimeException ungrouped(Expr.ColumnRef column, Inside inside) {

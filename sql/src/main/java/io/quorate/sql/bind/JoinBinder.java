@@ -50,7 +50,9 @@ final class JoinBinder {
         }
         Item joined;
         if (join.natural()) {
-            joined = using(kind, left, right, sharedNames(left, right, join.position()));
+            List<Name> shared = sharedNames(left, right, join.position());
+            binding.record(found -> found.joinColumns(join, shared));
+            joined = using(kind, left, right, shared);
         } else if (!join.using().isEmpty()) {
             joined = using(kind, left, right, join.using());
         } else {
@@ -93,6 +95,8 @@ final class JoinBinder {
             Scope.Column other = only(shifted.columns(), name, "right");
             conditions.add(operators.infix("=", one.expr(), other.expr(), name.position()));
             merged.add(merged(kind, one, other, name));
+            one.use();
+            other.use();
             restLeft.remove(one);
             restRight.remove(other);
         }
@@ -113,10 +117,20 @@ final class JoinBinder {
         return switch (kind) {
             case INNER, LEFT, SEMI, ANTI ->
                     new Scope.Column(
-                            name.text(), first, left.tableOid(), left.number(), left.table());
+                            name.text(),
+                            first,
+                            left.tableOid(),
+                            left.number(),
+                            left.table(),
+                            first == left.expr() ? left.origin() : null);
             case RIGHT ->
                     new Scope.Column(
-                            name.text(), second, right.tableOid(), right.number(), right.table());
+                            name.text(),
+                            second,
+                            right.tableOid(),
+                            right.number(),
+                            right.table(),
+                            second == right.expr() ? right.origin() : null);
             case FULL ->
                     new Scope.Column(
                             name.text(),

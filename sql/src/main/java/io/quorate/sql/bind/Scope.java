@@ -3,6 +3,7 @@ package io.quorate.sql.bind;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.stored.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -33,6 +34,7 @@ record Scope(
     /// @param table the table it is; null for a subquery and the like
     /// @param keySlot where the row's key stands, -1 if it does not
     /// @param hidden what can be named but is not part of `*`
+    /// @param row the relation's current columns; in a stored query `columns` are those it was defined with
     /// @param whole what the table's name means as a value
     record Table(
             String alias,
@@ -41,6 +43,7 @@ record Scope(
             @Nullable TableDescriptor table,
             int keySlot,
             List<Column> hidden,
+            List<Column> row,
             WholeRow whole) {
         Table(
                 String alias,
@@ -48,15 +51,15 @@ record Scope(
                 List<Column> columns,
                 @Nullable TableDescriptor table,
                 int keySlot) {
-            this(alias, schema, columns, table, keySlot, List.of(), WholeRow.RECORD);
+            this(alias, schema, columns, table, keySlot, List.of(), columns, WholeRow.RECORD);
         }
 
         Table withHidden(List<Column> newHidden) {
-            return new Table(alias, schema, columns, table, keySlot, newHidden, whole);
+            return new Table(alias, schema, columns, table, keySlot, newHidden, row, whole);
         }
 
         Table withWhole(WholeRow newWhole) {
-            return new Table(alias, schema, columns, table, keySlot, hidden, newWhole);
+            return new Table(alias, schema, columns, table, keySlot, hidden, row, newWhole);
         }
 
         /// On the side of an outer join that may stay empty.
@@ -65,27 +68,68 @@ record Scope(
                     .withHidden(hidden.stream().filter(SystemColumns::tellsAbsence).toList());
         }
 
+        Table withNames(
+                String newAlias,
+                @Nullable String newSchema,
+                List<Column> newColumns,
+                List<Column> newRow) {
+            return new Table(
+                    newAlias, newSchema, newColumns, table, keySlot, hidden, newRow, whole);
+        }
+
         Table mapped(UnaryOperator<Expr> mapping, int shift) {
+            List<Column> mapped = mapped(columns, mapping);
             return new Table(
                     alias,
                     schema,
-                    columns.stream().map(column -> column.mapped(mapping)).toList(),
+                    mapped,
                     table,
                     keySlot < 0 ? -1 : keySlot + shift,
-                    hidden.stream().map(column -> column.mapped(mapping)).toList(),
+                    mapped(hidden, mapping),
+                    row == columns ? mapped : mapped(row, mapping),
                     whole);
+        }
+
+        private static List<Column> mapped(List<Column> columns, UnaryOperator<Expr> mapping) {
+            return columns.stream().map(column -> column.mapped(mapping)).toList();
         }
     }
 
     /// @param expr its value over the block's row
     /// @param tableOid and `number`: the table column it is, or 0
-    record Column(String name, Expr expr, long tableOid, int number, @Nullable String table) {
+    /// @param origin null unless the binding records a resolution
+    record Column(
+            String name,
+            Expr expr,
+            long tableOid,
+            int number,
+            @Nullable String table,
+            RangeEntry.@Nullable Origin origin) {
+        Column(String name, Expr expr, long tableOid, int number, @Nullable String table) {
+            this(name, expr, tableOid, number, table, null);
+        }
+
+        Column withOrigin(RangeEntry.@Nullable Origin newOrigin) {
+            return new Column(name, expr, tableOid, number, table, newOrigin);
+        }
+
+        RangeEntry.Column resolved() {
+            return new RangeEntry.Column(name, origin);
+        }
+
+        /// Records that the definition being stored depends on it.
+        void use() {
+            if (origin != null) {
+                origin.use();
+            }
+        }
+
         Column mapped(UnaryOperator<Expr> mapping) {
-            return new Column(name, mapping.apply(expr), tableOid, number, table);
+            return new Column(name, mapping.apply(expr), tableOid, number, table, origin);
         }
 
         Column renamed(String newName, @Nullable String newTable) {
-            return new Column(newName, expr, tableOid, number, newTable);
+            return new Column(newName, expr, tableOid, number, newTable, origin);
         }
 
         String display() {

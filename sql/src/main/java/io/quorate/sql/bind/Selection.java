@@ -76,6 +76,7 @@ final class Selection {
     private static OutputColumn column(
             Query.SelectItem item, Expr expr, ExpressionBinder expressions) {
         String name = OutputNames.of(item);
+        expressions.binding().record(found -> found.outputName(item, name));
         if (item.expression() instanceof Expression.ColumnReference reference) {
             Scope.Column column = expressions.lookup(reference);
             if (column != null) {
@@ -87,7 +88,12 @@ final class Selection {
 
     private static List<Output> star(Expression.Star star, ExpressionBinder expressions) {
         List<Output> outputs = new ArrayList<>();
-        for (Scope.Column column : columnsOf(star, expressions.scope())) {
+        List<Scope.Column> columns = columnsOf(star, expressions.scope());
+        expressions
+                .binding()
+                .record(found ->
+                        found.columns(star, columns.stream().map(Scope.Column::resolved).toList()));
+        for (Scope.Column column : columns) {
             StatementMemory.addToPlan(2 * StatementMemory.EXPRESSION_BYTES);
             Expr expr = expressions.placed(column, star.position());
             outputs.add(

@@ -10,13 +10,15 @@ import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
-/// The expressions that a table's descriptor holds as text: defaults and CHECK constraints.
+/// The expressions that a table's descriptor holds as bound SQL: defaults and CHECK constraints.
 final class TableExpressions {
     private final Binding binding;
     private final Coercer coercer;
@@ -61,11 +63,16 @@ final class TableExpressions {
 
     /// What the computed columns of a table are, in their order.
     List<Assignment> generatedOf(TableDescriptor table) {
+        return generatedOf(table, _ -> true);
+    }
+
+    private List<Assignment> generatedOf(
+            TableDescriptor table, Predicate<ColumnDescriptor> wanted) {
         List<Assignment> generated = new ArrayList<>();
         for (int i = 0; i < table.columns().size(); i++) {
             ColumnDescriptor column = table.columns().get(i);
             String sql = column.defaultSql();
-            if (column.isGenerated() && sql != null) {
+            if (column.isGenerated() && sql != null && wanted.test(column)) {
                 Expression expression = Parser.parseExpression(sql);
                 generated.add(new Assignment(i, generated(expression, column, table)));
             }
@@ -79,8 +86,11 @@ final class TableExpressions {
                 || table.visibleColumns().size() == table.columns().size()) {
             return scan;
         }
-        List<Assignment> hidden = new ArrayList<>(generatedOf(table));
-        hidden.removeIf(each -> !table.columns().get(each.position()).isHidden());
+        // The entries of an index with unbound text may have been computed under other settings.
+        List<Assignment> hidden =
+                generatedOf(
+                        table,
+                        column -> column.isHidden() && !UnboundText.isMarked(column.defaultSql()));
         return new Rel.Scan(table, scan.alias(), scan.withKey(), hidden);
     }
 

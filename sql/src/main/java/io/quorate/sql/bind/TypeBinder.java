@@ -1,12 +1,12 @@
 package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
 import io.quorate.sql.type.Typmods;
@@ -25,6 +25,10 @@ public final class TypeBinder {
 
     /// The user's type that is written; null where it is a built-in one or none.
     static @Nullable TypeDescriptor made(TypeName name, BindContext context) {
+        int oid = BoundSql.id(name.name());
+        if (oid >= 0) {
+            return context.schema().type(oid);
+        }
         List<String> qualifier = name.name().qualifier();
         boolean builtIn =
                 qualifier.isEmpty() && TypeNames.resolve(name.name().last(), List.of()) != null;
@@ -77,6 +81,10 @@ public final class TypeBinder {
 
     /// The type of a table's rows, which goes by the table's name and oid.
     private static @Nullable SqlType rowType(TypeName name, BindContext context) {
+        int oid = BoundSql.id(name.name());
+        if (oid >= 0) {
+            return BoundSql.type(oid, context.schema());
+        }
         List<String> qualifier = name.name().qualifier();
         Relation relation =
                 context.schema()
@@ -84,14 +92,9 @@ public final class TypeBinder {
                                 qualifier.isEmpty() ? null : qualifier.getLast(),
                                 name.name().last(),
                                 context.searchPath());
-        if (!(relation instanceof TableDescriptor table)) {
-            return null;
-        }
-        List<SqlType.Field> fields = new ArrayList<>();
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            fields.add(new SqlType.Field(column.id(), column.name(), column.type()));
-        }
-        return SqlType.compositeOf((int) table.oid(), table.name(), 0, fields);
+        return relation instanceof TableDescriptor
+                ? BoundSql.type((int) relation.oid(), context.schema())
+                : null;
     }
 
     /// The grammar calls the keyword CHAR bpchar, so a type named char is the catalogs' `"char"`.

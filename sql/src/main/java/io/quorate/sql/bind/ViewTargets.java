@@ -36,7 +36,7 @@ final class ViewTargets {
     }
 
     Found find(ViewDescriptor view, int position) {
-        Query query = (Query) Parser.parseStatement(view.sql());
+        Query query = (Query) Parser.parseStatement(view.query().sql());
         String shape = shapeThatRefuses(query);
         if (shape != null) {
             return Found.refused(view, shape);
@@ -102,7 +102,11 @@ final class ViewTargets {
             Binding inner,
             FromBinder from) {
         Scope scope =
-                below.item(from, reference.alias(), false)
+                RangeTable.restored(
+                                inner,
+                                reference,
+                                below.named(),
+                                current -> below.item(from, current.alias(), false))
                         .scope(Scope.empty(new Closure(), List.of()));
         ExpressionBinder expressions = new ExpressionBinder(inner, scope, Place.SELECT);
         List<Selection.Output> outputs = Selection.bind(select.items(), expressions, true);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id its number in the table (`pg_attribute.attnum`), from 1, never reused; rows store values
 ///     under it
-/// @param defaultSql the DEFAULT expression as text, null where there is none
+/// @param defaultSql the DEFAULT expression as bound SQL, null where there is none
 /// @param domain the domain that its values are of, whose base type is `type`; 0 for none
 /// @param generation whether `defaultSql` computes the values instead
 /// @param missing the encoded value of rows written before the column was added, null for NULL
@@ -166,15 +166,5 @@ public record ColumnDescriptor(
 
     public boolean isHidden() {
         return generation == Generation.HIDDEN;
-    }
-
-    /// What an index calls it: the name, or the expression, in parentheses unless it is a call.
-    public String indexedAs() {
-        String expression = defaultSql;
-        if (!isHidden() || expression == null) {
-            return name;
-        }
-        boolean bare = expression.startsWith(name + "(") || expression.startsWith("(");
-        return bare ? expression : "(" + expression + ")";
     }
 }

@@ -1,21 +1,18 @@
 package io.quorate.sql.catalog;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A relation that is what a query says: a view, or a materialised one.
 ///
 /// @param relation a [ViewDescriptor] or a [TableDescriptor]
-/// @param sql the query as text
-/// @param searchPath in which its names are looked up
-public record Derived(Relation relation, String sql, List<String> searchPath) {
+public record Derived(Relation relation, StoredQuery query) {
     /// Null for what is no query's answer.
     static @Nullable Derived of(Relation relation) {
         return switch (relation) {
-            case ViewDescriptor view -> new Derived(view, view.sql(), view.searchPath());
+            case ViewDescriptor view -> new Derived(view, view.query());
             case TableDescriptor table -> {
                 MaterializedQuery query = table.query();
-                yield query == null ? null : new Derived(table, query.sql(), query.searchPath());
+                yield query == null ? null : new Derived(table, query.definition());
             }
             case TablePart _, SystemView _ -> null;
         };

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Descriptors as bytes, in the newest version; all versions are read.
 final class DescriptorCodec {
-    static final int VERSION = 11;
+    static final int VERSION = 12;
+
+    /// From this version on expressions and queries are bound SQL.
+    static final int BOUND_SINCE = 12;
 
     /// From this version on columns may be of domains.
     private static final int DOMAINS_SINCE = 3;
@@ -97,8 +100,7 @@ final class DescriptorCodec {
         MaterializedQuery query = table.query();
         out.putBoolean(query != null);
         if (query != null) {
-            out.putString(query.sql());
-            writeList(query.searchPath(), out, (name, to) -> to.putString(name));
+            StoredQueryCodec.write(query.definition(), out);
             out.putBoolean(query.populated());
         }
         TableStatistics statistics = table.statistics();
@@ -120,7 +122,7 @@ final class DescriptorCodec {
         table.columns(columns)
                 .primary(readIndex(in, version))
                 .secondary(readList(in, each -> readIndex(each, version)))
-                .checks(readList(in, DescriptorCodec::readCheck))
+                .checks(readList(in, each -> readCheck(each, version)))
                 .nextColumnId(in.getVarInt());
         if (version < STORAGE_SINCE) {
             in.getVarInt();
@@ -130,15 +132,15 @@ final class DescriptorCodec {
             table.foreignKeys(readList(in, each -> readForeignKey(each, version)));
         }
         if (version >= QUERIES_SINCE && in.getBoolean()) {
-            table.query(
-                    new MaterializedQuery(
-                            in.getString(), readList(in, ByteReader::getString), in.getBoolean()));
+            table.query(new MaterializedQuery(StoredQueryCodec.read(in, version), in.getBoolean()));
         }
         if (version >= STATISTICS_SINCE && in.getBoolean()) {
             table.statistics(StatisticsCodec.read(columns, in));
         }
         if (version >= PARTITIONS_SINCE) {
-            table.partitioning(PartitionCodec.read(in));
+            Partitioning parts = PartitionCodec.read(in);
+            table.partitioning(
+                    parts == null ? null : parts.mapKeys(key -> expression(key, version)));
         }
         return table.build();
     }
@@ -157,8 +159,7 @@ final class DescriptorCodec {
                     writeType(column.type(), to);
                     to.putBoolean(column.updatable());
                 });
-        out.putString(view.sql());
-        writeList(view.searchPath(), out, (name, to) -> to.putString(name));
+        StoredQueryCodec.write(view.query(), out);
         out.putByte(
                 switch (view.checkOption()) {
                     case NONE -> 0;
@@ -183,8 +184,7 @@ final class DescriptorCodec {
                                         each.getString(),
                                         readType(each),
                                         version >= UPDATABLE_SINCE && each.getBoolean())),
-                in.getString(),
-                readList(in, ByteReader::getString),
+                StoredQueryCodec.read(in, version),
                 version < UPDATABLE_SINCE ? CheckOption.NONE : readCheckOption(in),
                 version >= UPDATABLE_SINCE && in.getBoolean());
     }
@@ -254,7 +254,7 @@ final class DescriptorCodec {
         return in;
     }
 
-    private static int version(ByteReader in) {
+    static int version(ByteReader in) {
         int version = in.getByte();
         if (version < 1 || version > VERSION) {
             throw new CorruptBytes(
@@ -309,7 +309,7 @@ final class DescriptorCodec {
                 name,
                 type,
                 notNull,
-                defaultSql == null ? null : defaultSql.toUtf8(),
+                defaultSql == null ? null : expression(defaultSql.toUtf8(), version),
                 identity,
                 missing,
                 domain,
@@ -371,8 +371,13 @@ final class DescriptorCodec {
         out.putString(check.expressionSql());
     }
 
-    static CheckDescriptor readCheck(ByteReader in) {
-        return new CheckDescriptor(in.getVarLong(), in.getString(), in.getString());
+    static CheckDescriptor readCheck(ByteReader in, int version) {
+        return new CheckDescriptor(
+                in.getVarLong(), in.getString(), expression(in.getString(), version));
+    }
+
+    static String expression(String sql, int version) {
+        return version < BOUND_SINCE ? UnboundText.mark(sql) : sql;
     }
 
     private static void writeForeignKey(ForeignKeyDescriptor key, ByteWriter out) {

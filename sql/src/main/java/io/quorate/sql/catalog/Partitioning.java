@@ -1,5 +1,10 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypeText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +36,10 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
             @Nullable Partitioning parts) {
         public Partition {
             columnIds = List.copyOf(columnIds);
+        }
+
+        public Partition withName(String newSchema, String newName) {
+            return new Partition(oid, newSchema, newName, bound, columnIds, parts);
         }
 
         Partition withParts(@Nullable Partitioning newParts) {
@@ -119,6 +128,29 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         return new Partitioning(strategy, keys.stream().map(change).toList(), all);
     }
 
+    /// With every partition changed, however deep it is.
+    public Partitioning mapPartitions(UnaryOperator<Partition> change) {
+        List<Partition> all = new ArrayList<>();
+        for (Partition each : partitions) {
+            Partitioning parts = each.parts();
+            all.add(
+                    change.apply(
+                            each.withParts(parts == null ? null : parts.mapPartitions(change))));
+        }
+        return withPartitions(all);
+    }
+
+    /// The keys of all levels.
+    public List<String> allKeys() {
+        List<String> all = new ArrayList<>(keys);
+        for (Partition each : partitions) {
+            if (each.parts() != null) {
+                all.addAll(each.parts().allKeys());
+            }
+        }
+        return all;
+    }
+
     public @Nullable Partition byDefault() {
         for (Partition each : partitions) {
             if (each.bound() instanceof Bound.Default) {
@@ -126,6 +158,23 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
             }
         }
         return null;
+    }
+
+    /// Reads the text of a bound's value: default formats, and enums by the number that rows hold.
+    public static Object value(SqlType type, String text) {
+        return TypeText.decode(type, text, SessionFormat.DEFAULT.withNames(new EnumNumbers()));
+    }
+
+    private record EnumNumbers() implements ObjectNames {
+        @Override
+        public @Nullable String nameOf(SqlType type, long oid) {
+            return NONE.nameOf(type, oid);
+        }
+
+        @Override
+        public @Nullable Long oidOf(SqlType type, String name) {
+            return type.kind() == TypeKind.ENUM ? Long.valueOf(name) : NONE.oidOf(type, name);
+        }
     }
 
     /// Holds for the rows that a partition with that bound takes, of those that come here.
@@ -161,7 +210,7 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
             if (value == null) {
                 takesNull = true;
             } else {
-                values.add(literal(value));
+                values.add(literal(value, key));
             }
         }
         String some =
@@ -191,18 +240,18 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         }
         String key = "(" + keys.get(at) + ")";
         if (at == bound.size() - 1) {
-            return key + " " + last + " " + literal(text);
+            return key + " " + last + " " + literal(text, key);
         }
         return "("
                 + key
                 + " "
                 + operator
                 + " "
-                + literal(text)
+                + literal(text, key)
                 + " OR ("
                 + key
                 + " = "
-                + literal(text)
+                + literal(text, key)
                 + " AND "
                 + beyond(bound, at + 1, operator, last, open)
                 + "))";
@@ -212,9 +261,8 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         return String.join(", ", values);
     }
 
-    /// An untyped literal: it takes the type of the key beside it.
-    private static String literal(String text) {
-        String quoted = "'" + text.replace("'", "''") + "'";
-        return text.indexOf('\\') < 0 ? quoted : " E" + quoted.replace("\\", "\\\\");
+    /// A value of the key's type, as bound SQL.
+    private static String literal(String text, String key) {
+        return "pg_bound.partition_value('" + text.replace("'", "''") + "', " + key + ")";
     }
 }

@@ -238,6 +238,14 @@ public final class Schema {
         return objects.tables().get(oid);
     }
 
+    /// A user's table, view or partition.
+    public @Nullable Relation relation(long oid) {
+        Relation found = objects.views().containsKey(oid) ? objects.views().get(oid) : table(oid);
+        return found != null
+                ? found
+                : parts().stream().filter(part -> part.oid() == oid).findFirst().orElse(null);
+    }
+
     public @Nullable SequenceDescriptor sequence(long oid) {
         return objects.sequences().get(oid);
     }

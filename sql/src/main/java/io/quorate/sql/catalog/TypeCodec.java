@@ -53,7 +53,8 @@ final class TypeCodec {
     }
 
     static TypeDescriptor read(ByteSlice bytes) {
-        ByteReader in = DescriptorCodec.open(bytes);
+        ByteReader in = new ByteReader(bytes);
+        int version = DescriptorCodec.version(in);
         int kind = in.getByte();
         long oid = in.getVarLong();
         long arrayOid = in.getVarLong();
@@ -81,7 +82,8 @@ final class TypeCodec {
                 boolean notNull = in.getBoolean();
                 ByteSlice defaultSql = DescriptorCodec.readOptional(in);
                 List<CheckDescriptor> checks =
-                        DescriptorCodec.readList(in, DescriptorCodec::readCheck);
+                        DescriptorCodec.readList(
+                                in, each -> DescriptorCodec.readCheck(each, version));
                 yield new DomainType(
                         oid,
                         arrayOid,
@@ -89,7 +91,9 @@ final class TypeCodec {
                         name,
                         type,
                         notNull,
-                        defaultSql == null ? null : defaultSql.toUtf8(),
+                        defaultSql == null
+                                ? null
+                                : DescriptorCodec.expression(defaultSql.toUtf8(), version),
                         checks);
             }
             default -> throw new CorruptBytes("a type of kind " + kind);

@@ -122,6 +122,10 @@ public sealed interface TypeDescriptor {
                     oid, arrayOid, newSchema, newName, type, notNull, defaultSql, checks);
         }
 
+        public DomainType withBase(SqlType base) {
+            return new DomainType(oid, arrayOid, schema, name, base, notNull, defaultSql, checks);
+        }
+
         public DomainType withNotNull(boolean newNotNull) {
             return new DomainType(
                     oid, arrayOid, schema, name, type, newNotNull, defaultSql, checks);

@@ -5,8 +5,6 @@ import java.util.List;
 
 /// A view: a query that stands for a table where it is read.
 ///
-/// @param sql the query as text, with every `*` spread out
-/// @param searchPath in which the query's names are looked up, whatever that of its user
 /// @param checkOption of WITH CHECK OPTION
 /// @param updatable whether rows can be changed through it
 public record ViewDescriptor(
@@ -14,8 +12,7 @@ public record ViewDescriptor(
         String schema,
         String name,
         List<ViewColumn> columns,
-        String sql,
-        List<String> searchPath,
+        StoredQuery query,
         CheckOption checkOption,
         boolean updatable)
         implements Relation {
@@ -31,7 +28,6 @@ public record ViewDescriptor(
 
     public ViewDescriptor {
         columns = List.copyOf(columns);
-        searchPath = List.copyOf(searchPath);
     }
 
     @Override
@@ -50,17 +46,18 @@ public record ViewDescriptor(
 
     /// Open to changes of those columns that say so.
     public ViewDescriptor withUpdatable(List<ViewColumn> newColumns) {
-        return new ViewDescriptor(
-                oid, schema, name, newColumns, sql, searchPath, checkOption, true);
+        return new ViewDescriptor(oid, schema, name, newColumns, query, checkOption, true);
     }
 
     public ViewDescriptor withColumns(List<ViewColumn> newColumns) {
-        return new ViewDescriptor(
-                oid, schema, name, newColumns, sql, searchPath, checkOption, updatable);
+        return new ViewDescriptor(oid, schema, name, newColumns, query, checkOption, updatable);
     }
 
-    public ViewDescriptor withName(String newName) {
-        return new ViewDescriptor(
-                oid, schema, newName, columns, sql, searchPath, checkOption, updatable);
+    public ViewDescriptor withName(String newSchema, String newName) {
+        return new ViewDescriptor(oid, newSchema, newName, columns, query, checkOption, updatable);
+    }
+
+    public ViewDescriptor withQuery(StoredQuery newQuery) {
+        return new ViewDescriptor(oid, schema, name, columns, newQuery, checkOption, updatable);
     }
 }

@@ -8,15 +8,18 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.TypeText;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
@@ -29,11 +32,16 @@ final class Backfill {
     private static final int ROWS_PER_PAGE = 1_000;
 
     private final SchemaTransaction changes;
+    private final Schema schema;
+    private final SessionFormat format;
+    private final List<String> searchPath;
 
-    /// Reads with the transaction of `changes`, which sees the rows of its own writing, too.
-    Backfill(SchemaTransaction changes) {
-
-        this.changes = changes;
+    /// Reads with the session's transaction, which sees the rows of its own writing, too.
+    Backfill(DdlSession session) {
+        changes = session.changes();
+        schema = changes.known();
+        format = session.format();
+        searchPath = session.searchPath();
     }
 
     /// Enters every row of `table` into `index`.
@@ -120,7 +128,7 @@ final class Backfill {
         return changes.keepsSnapshot() ? RowTarget.in(changes.transaction()) : changes.newPieces();
     }
 
-    private static void insert(
+    private void insert(
             RowTarget target,
             SortedEntries entries,
             TableRows rows,
@@ -135,7 +143,7 @@ final class Backfill {
         }
     }
 
-    private static void addEntry(
+    private void addEntry(
             SortedEntries entries,
             TableRows rows,
             IndexDescriptor index,
@@ -153,22 +161,26 @@ final class Backfill {
         entries.add(entry.key(), entry.value(), duplicate);
     }
 
-    static QuorateException duplicate(
+    QuorateException duplicate(
             TableDescriptor table, IndexDescriptor index, @Nullable Object[] row) {
         StringBuilder names = new StringBuilder();
         StringBuilder values = new StringBuilder();
         for (int position : table.positionsOf(index)) {
             Object value = row[position];
             names.append(names.isEmpty() ? "" : ", ")
-                    .append(table.columns().get(position).indexedAs());
+                    .append(
+                            Deparser.label(
+                                    table.columns().get(position),
+                                    table,
+                                    schema,
+                                    searchPath,
+                                    format));
             values.append(values.isEmpty() ? "" : ", ")
                     .append(
                             value == null
                                     ? "null"
                                     : TypeText.encode(
-                                            table.columns().get(position).type(),
-                                            value,
-                                            SessionFormat.DEFAULT));
+                                            table.columns().get(position).type(), value, format));
         }
         return new QuorateException(
                         ErrorCode.UNIQUE_VIOLATION,

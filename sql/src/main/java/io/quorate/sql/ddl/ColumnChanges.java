@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,13 +54,12 @@ final class ColumnChanges {
                                     ? "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead."
                                     : "Use ALTER TABLE ... ALTER COLUMN ... SET GENERATED instead.");
         }
-        if (value != null) {
-            session.checkDefault(column, value);
-        }
+
         replace(
                 table,
                 column,
-                column.withDefault(value == null ? null : AstPrinter.expression(value)),
+                column.withDefault(
+                        value == null ? null : session.definitions().column(value, column, table)),
                 session);
     }
 
@@ -107,7 +105,7 @@ final class ColumnChanges {
     static void rename(AlterAction.RenameColumn rename, TableDescriptor found, DdlSession session) {
         String from = rename.from().text();
         String to = rename.to().text();
-        ViewDependencies.refuseColumnRename(session.changes().known(), found, from, session);
+
         TableDescriptor table = takeOver(found, session);
         ColumnDescriptor column = table.column(from);
         if (column == null) {

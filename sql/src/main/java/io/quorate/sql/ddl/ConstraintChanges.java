@@ -76,15 +76,15 @@ final class ConstraintChanges {
 
     /// Rows that are there must fulfil a new CHECK.
     void addChecks(TableBuilder builder, TableDescriptor found, DdlSession session) {
-        if (builder.checkConditions().isEmpty()) {
+        if (!builder.hasChecks()) {
             return;
         }
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(found));
         TableDescriptor table = TableChanges.current(changes, found);
-        builder.checkConditions().forEach(condition -> session.checkCondition(table, condition));
+
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
-        for (CheckDescriptor check : builder.buildChecks()) {
+        for (CheckDescriptor check : builder.buildChecks(table)) {
             validate(check, table, session);
             checks.add(check);
         }

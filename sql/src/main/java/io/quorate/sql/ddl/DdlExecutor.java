@@ -3,7 +3,6 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -13,7 +12,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.Execution;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
@@ -116,7 +114,7 @@ public final class DdlExecutor {
             }
         }
         TableDescriptor table = parted(builder.build(), statement.partitionBy(), session);
-        changes.create(table.withForeignKeys(builder.buildReferences(table, changes.open())));
+        changes.create(table);
         if (statement.onCommit() != TableStatement.OnCommit.NONE) {
             if (!Schema.isTemporary(schemaName)) {
                 throw new QuorateException(
@@ -126,17 +124,20 @@ public final class DdlExecutor {
             changes.temporary().setOnCommit(table, statement.onCommit());
         }
         builder.sequences().forEach(changes::put);
-        copied.forEach(like -> like.copyComments(table, changes));
-        builder.checkConditions().forEach(check -> session.checkCondition(table, check));
-        for (ColumnDescriptor column : table.columns()) {
-            String defaultSql = column.defaultSql();
-            if (column.isGenerated()) {
-                session.checkGenerated(column, table);
-            } else if (defaultSql != null) {
-                session.checkDefault(column, Parser.parseExpression(defaultSql));
-            }
-        }
-        return changes.open().table(table.oid());
+        // Expressions may name the table and its sequences, so they are bound once those exist.
+        TableDescriptor bound =
+                table.change()
+                        .columns(
+                                table.columns().stream()
+                                        .map(column ->
+                                                StoredExpressions.bound(column, table, session))
+                                        .toList())
+                        .checks(builder.buildChecks(table))
+                        .foreignKeys(builder.buildReferences(table, changes.open()))
+                        .build();
+        changes.put(bound);
+        copied.forEach(like -> like.copyComments(bound, changes));
+        return bound;
     }
 
     private static TableDescriptor parted(
@@ -254,9 +255,20 @@ public final class DdlExecutor {
         }
         for (List<AlterAction> step : TableChanges.steps(statement.actions())) {
             boolean found =
-                    step.getFirst() instanceof AlterAction.RenameTo rename
-                            ? Renames.rename(statement.kind(), statement.name(), rename, session)
-                            : alterTable(statement, step, session);
+                    switch (step.getFirst()) {
+                        case AlterAction.RenameTo rename ->
+                                Renames.rename(statement.kind(), statement.name(), rename, session);
+                        case AlterAction.SetSchema set ->
+                                Namespaces.move(
+                                        statement.kind(), statement.name(), set.schema(), session);
+                        case AlterAction.RenameColumn rename
+                                when find(statement.name(), session)
+                                        instanceof ViewDescriptor view -> {
+                            Views.renameColumn(view, rename, session);
+                            yield true;
+                        }
+                        default -> alterTable(statement, step, session);
+                    };
             if (!found) {
                 if (!statement.ifExists()) {
                     throw noSuchTable(statement.name());

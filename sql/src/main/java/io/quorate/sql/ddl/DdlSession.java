@@ -1,15 +1,14 @@
 package io.quorate.sql.ddl;
 
-import io.quorate.sql.bind.Binder.BoundView;
+import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -55,11 +54,8 @@ public interface DdlSession {
     /// Whether a default may give each row another value.
     boolean isVolatile(ColumnDescriptor column);
 
-    /// Throws what binding `expression` over the table's columns throws; it must be a boolean.
-    void checkCondition(TableDescriptor table, Expression expression);
-
-    /// Throws what the DEFAULT `expression` of a column is refused with.
-    void checkDefault(ColumnDescriptor column, Expression expression);
+    /// Binds definitions against the schema as changed so far.
+    DefinitionBinder definitions();
 
     /// Throws 42804 where the default of a column has no way into its new type.
     void checkDefault(ColumnDescriptor old, ColumnDescriptor column);
@@ -80,17 +76,17 @@ public interface DdlSession {
     /// Sets the hidden columns of the table's rows.
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
 
-    /// Throws what a CHECK condition of a domain is refused with.
-    void checkDomain(SqlType type, Expression condition);
-
     /// The first row of a query against the schema as changed so far; null where there is none.
     @Nullable Object @Nullable [] firstRow(String sql);
 
     /// Carries out INSERT, UPDATE or DELETE against the schema as changed so far.
     void change(String sql);
 
-    /// Begins a query over the schema as changed so far, whose names are looked up in a search path.
-    Execution run(Query query, List<String> searchPath);
+    /// Begins a stored query over the schema as changed so far.
+    Execution run(StoredQuery query);
+
+    /// As [#definitions()], with another search path.
+    DefinitionBinder definitions(List<String> searchPath);
 
     /// Throws 55006 where deferred constraints still have to look at rows of the table.
     ///
@@ -100,14 +96,8 @@ public interface DdlSession {
     /// A number for a row without a primary key, unique in the transaction.
     int nextHiddenRow();
 
-    /// Binds the query of a view in a schema.
-    BoundView bindView(Query query, List<String> searchPath, Schema schema);
-
     /// As [io.quorate.sql.bind.Binder#updatable], against the schema as changed so far.
     @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason);
-
-    /// A schema of these objects, to see what it would be like.
-    Schema picture(SchemaObjects objects);
 
     /// How values are shown now.
     SessionFormat format();

@@ -14,7 +14,6 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterDomain;
 import io.quorate.sql.parse.ast.ObjectStatement.DomainAction;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -36,19 +35,11 @@ final class DomainChanges {
         DomainType domain = domain(alter.name(), changes.open(), session);
         changes.put(
                 switch (alter.action()) {
-                    case DomainAction.SetDefault set -> {
-                        ColumnDescriptor shape =
-                                new ColumnDescriptor(
-                                        1,
-                                        domain.name(),
-                                        domain.type(),
-                                        false,
-                                        null,
-                                        ColumnDescriptor.Identity.NONE,
-                                        null);
-                        session.checkDefault(shape, set.value());
-                        yield domain.withDefault(AstPrinter.expression(set.value()));
-                    }
+                    case DomainAction.SetDefault set ->
+                            domain.withDefault(
+                                    session.definitions()
+                                            .defaultValue(
+                                                    set.value(), domain.name(), domain.type()));
                     case DomainAction.DropDefault _ -> domain.withDefault(null);
                     case DomainAction.SetNotNull _ -> {
                         refuse(
@@ -147,8 +138,7 @@ final class DomainChanges {
                             + domain.name()
                             + "\" already exists");
         }
-        session.checkDomain(domain.type(), check.condition());
-        String sql = AstPrinter.expression(check.condition());
+        String sql = session.definitions().domainCheck(check.condition(), domain.type());
         refuse(
                 domain,
                 column ->

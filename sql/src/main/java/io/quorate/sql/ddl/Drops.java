@@ -19,12 +19,14 @@ import io.quorate.sql.parse.ast.ObjectStatement.Drop;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// One DROP statement: finds what it names, then what depends on that, and takes away both or none.
 final class Drops {
@@ -58,7 +60,7 @@ final class Drops {
                     switch (statement.kind()) {
                         case TABLE, VIEW, MATERIALIZED_VIEW -> findRelation(name);
                         case INDEX -> dropIndex(name);
-                        case SEQUENCE -> dropSequence(name);
+                        case SEQUENCE -> findSequence(name);
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
                         case FUNCTION, TRIGGER -> false;
@@ -73,6 +75,7 @@ final class Drops {
         if (!tables.isEmpty()
                 || !parts.isEmpty()
                 || !views.isEmpty()
+                || !sequences.isEmpty()
                 || !namespaces.isEmpty()
                 || !types.isEmpty()) {
             dropFound();
@@ -92,11 +95,11 @@ final class Drops {
         return true;
     }
 
-    /// The columns of a type go with it, but not the expressions and views that name it.
+    /// The columns of a type go with it, and so do the expressions and views that use it.
     private void addUses(TypeDescriptor type, Schema schema) {
         String on = "type " + session.shown(type.schema(), type.name());
         for (TableDescriptor table : schema.tables()) {
-            if (tables.containsKey(table.oid())) {
+            if (tables.containsKey(table.oid()) || table.query() != null) {
                 continue;
             }
             for (ColumnDescriptor column : UserTypes.columnsOf(type, table)) {
@@ -104,24 +107,26 @@ final class Drops {
                         "column " + column.name() + " of table " + session.shown(table),
                         column.type().oid() == type.arrayOid() ? on + "[]" : on);
                 columns.add(new ColumnOf(table.oid(), column.name()));
-            }
-            if (StoredExpressions.nameType(table, type.name())) {
-                dependents.add("an expression of table " + session.shown(table), on);
-                refuseCascade();
+                dependents.going(table, column.name());
+                dependents.addUsers(
+                        table.oid(),
+                        column.id(),
+                        "column " + column.name() + " of table " + session.shown(table));
             }
         }
         for (TypeDescriptor other : schema.types()) {
             if (other instanceof TypeDescriptor.CompositeType composite
                     && !types.containsKey(other.oid())) {
                 addFields(composite, type, on);
+            } else if (other instanceof TypeDescriptor.DomainType
+                    && (other.type().oid() == type.oid() || other.type().oid() == type.arrayOid())
+                    && types.putIfAbsent(other.oid(), other) == null) {
+                dependents.going(other.oid());
+                dependents.add("type " + session.shown(other.schema(), other.name()), on);
+                addUses(other, schema);
             }
         }
-        Schema without = session.picture(schema.objects().without(type));
-        for (Derived view : schema.derived()) {
-            if (!isGoing(view) && !ViewDependencies.isBindable(view, without, session)) {
-                addView(view, on, schema);
-            }
-        }
+        dependents.addUsers(type.oid(), 0, on);
     }
 
     private void addFields(TypeDescriptor.CompositeType composite, TypeDescriptor type, String on) {
@@ -136,13 +141,6 @@ final class Drops {
                             statement.position());
                 }
             }
-        }
-    }
-
-    private void refuseCascade() {
-        if (statement.cascade()) {
-            throw TableBuilder.unsupported(
-                    "DROP TYPE … CASCADE of a type that an expression names", statement.position());
         }
     }
 
@@ -184,7 +182,12 @@ final class Drops {
         for (TablePart part : schema.parts()) {
             if (part.schema().equals(name) && !part.table().schema().equals(name)) {
                 parts.put(part.oid(), part);
-                contents.put(part.oid(), () -> dependents.add(session.described(part), on));
+                contents.put(
+                        part.oid(),
+                        () -> {
+                            dependents.add(session.described(part), on);
+                            addUsers(part);
+                        });
             }
         }
         for (ViewDescriptor view : schema.views()) {
@@ -193,7 +196,7 @@ final class Drops {
                         view.oid(),
                         () -> {
                             dependents.add("view " + session.shown(view), on);
-                            addViews(view, session.described(view), schema);
+                            addUsers(view);
                         });
             }
         }
@@ -206,24 +209,12 @@ final class Drops {
         for (SequenceDescriptor sequence : schema.sequences()) {
             if (sequence.schema().equals(name) && !tables.containsKey(sequence.ownerTable())) {
                 sequences.put(sequence.oid(), sequence);
-                refuseOutsideUse(sequence, schema);
-                String shown = session.shown(name, sequence.name());
-                contents.put(sequence.oid(), () -> dependents.add("sequence " + shown, on));
+                contents.put(sequence.oid(), () -> dependents.add(described(sequence), on));
             }
         }
+        contents.keySet().forEach(dependents::going);
         contents.values().forEach(Runnable::run);
-    }
-
-    /// A default of a table that stays needs the sequence.
-    private void refuseOutsideUse(SequenceDescriptor sequence, Schema schema) {
-        for (TableDescriptor table : schema.tables()) {
-            for (ColumnDescriptor column : table.columns()) {
-                if (!tables.containsKey(table.oid())
-                        && Renames.uses(column, Renames.spellings(sequence))) {
-                    throw inUse(sequence, table, column);
-                }
-            }
-        }
+        dependents.addUsers(namespace.oid(), 0, on);
     }
 
     private boolean findRelation(QualifiedName name) {
@@ -257,11 +248,21 @@ final class Drops {
 
     private void dropFound() {
         Schema schema = changes.known();
+        Stream.of(tables, views, types).forEach(named -> named.keySet().forEach(dependents::going));
         tables.values().forEach(table -> addDependents(table, schema));
-        parts.values().forEach(part -> addViews(part, session.described(part), schema));
-        views.values().forEach(view -> addViews(view, session.described(view), schema));
+        Set<Long> going = new HashSet<>(parts.keySet());
+        for (TablePart part : schema.parts()) {
+            if (going.contains(part.oid()) || going.contains(part.parent())) {
+                going.add(part.oid());
+                addUsers(part);
+            }
+        }
+        views.values().forEach(view -> addUsers(view));
         namespaces.forEach(namespace -> addContents(namespace, schema));
         List.copyOf(types.values()).forEach(type -> addUses(type, schema));
+        sequences
+                .values()
+                .forEach(sequence -> dependents.addUsers(sequence.oid(), 0, described(sequence)));
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
         List<TableDescriptor> referring = new ArrayList<>(dependents.tables());
@@ -285,7 +286,7 @@ final class Drops {
         sequences.values().forEach(this::remove);
         for (ColumnOf column : columns) {
             TableDescriptor table = changes.open().table(column.table());
-            if (table != null) {
+            if (table != null && table.column(column.name()) != null) {
                 TableChanges.dropColumn(column.name(), table, session);
             }
         }
@@ -301,32 +302,25 @@ final class Drops {
                 found.put(reference.key().oid(), () -> dependents.add(reference, on));
             }
         }
-        for (Derived view : ViewDependencies.readersOf(table, schema, session)) {
-            found.put(view.oid(), () -> addView(view, on, schema));
+        for (Derived view : ViewDependencies.readersOf(table.oid(), 0, schema)) {
+            found.put(view.oid(), () -> dependents.add(view, on));
         }
         for (TablePart part : schema.parts()) {
             if (part.table().oid() == table.oid()) {
-                addViews(part, session.described(part), schema);
+                addUsers(part);
             }
         }
         found.values().forEach(Runnable::run);
+        addUsers(table);
+        dependents.addUsersOfSequences(table, 0);
     }
 
-    private void addViews(Relation relation, String on, Schema schema) {
-        for (Derived view : ViewDependencies.readersOf(relation, schema, session)) {
-            addView(view, on, schema);
-        }
+    private void addUsers(Relation relation) {
+        dependents.addUsers(relation.oid(), 0, session.described(relation));
     }
 
-    private void addView(Derived view, String on, Schema schema) {
-        if (!isGoing(view)) {
-            dependents.add(view, on);
-            addViews(view.relation(), session.described(view.relation()), schema);
-        }
-    }
-
-    private boolean isGoing(Derived view) {
-        return views.containsKey(view.oid()) || tables.containsKey(view.oid());
+    private String described(SequenceDescriptor sequence) {
+        return "sequence " + session.shown(sequence.schema(), sequence.name());
     }
 
     private String what() {
@@ -339,6 +333,9 @@ final class Drops {
         if (!types.isEmpty()) {
             TypeDescriptor type = types.values().iterator().next();
             return "type " + session.shown(type.schema(), type.name());
+        }
+        if (!sequences.isEmpty()) {
+            return described(sequences.values().iterator().next());
         }
         List<Relation> relations = new ArrayList<>(tables.values());
         relations.addAll(parts.values());
@@ -426,47 +423,36 @@ final class Drops {
                 found.add(reference, "index " + session.shown(table.schema(), index.name()));
             }
         }
+        found.addUsers(index.oid(), 0, "index " + session.shown(table.schema(), index.name()));
         return found;
     }
 
-    private boolean dropSequence(QualifiedName name) {
+    private boolean findSequence(QualifiedName name) {
+        Schema schema = changes.known();
         SequenceDescriptor sequence =
-                changes.open()
-                        .findSequence(
-                                ObjectNames.schemaOf(name), name.last(), session.searchPath());
+                schema.findSequence(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (sequence == null) {
             return false;
         }
-        for (TableDescriptor table : changes.open().tables()) {
-            for (ColumnDescriptor column : table.columns()) {
-                if (Renames.uses(column, Renames.spellings(sequence))) {
-                    throw inUse(sequence, table, column);
+        TableDescriptor owner = schema.table(sequence.ownerTable());
+        if (owner != null) {
+            for (ColumnDescriptor column : owner.columns()) {
+                if (column.id() == sequence.ownerColumn()
+                        && column.identity() != ColumnDescriptor.Identity.NONE) {
+                    String user = "column " + column.name() + " of " + session.described(owner);
+                    throw new QuorateException(
+                                    ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                                    "cannot drop "
+                                            + described(sequence)
+                                            + " because "
+                                            + user
+                                            + " requires it")
+                            .withHint("You can drop " + user + " instead.");
                 }
             }
         }
-        remove(sequence);
+        sequences.put(sequence.oid(), sequence);
         return true;
-    }
-
-    private QuorateException inUse(
-            SequenceDescriptor sequence, TableDescriptor table, ColumnDescriptor column) {
-        if (statement.cascade()) {
-            return TableBuilder.unsupported(
-                    "DROP SEQUENCE … CASCADE of one that a default uses", statement.position());
-        }
-        return new QuorateException(
-                        ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
-                        "cannot drop sequence "
-                                + sequence.name()
-                                + " because other objects depend on it")
-                .withDetail(
-                        "default value for column "
-                                + column.name()
-                                + " of table "
-                                + table.name()
-                                + " depends on sequence "
-                                + sequence.name())
-                .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
 
     private void missing(QualifiedName name) {

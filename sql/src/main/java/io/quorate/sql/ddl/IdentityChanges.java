@@ -62,6 +62,10 @@ final class IdentityChanges {
         }
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(found));
+        Dependents dependents = new Dependents(session);
+        dependents.going(found, column.name());
+        dependents.addUsersOfSequences(found, column.id());
+        dependents.judge("the identity of column " + column.name(), false);
         for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
             if (sequence.ownerTable() == found.oid() && sequence.ownerColumn() == column.id()) {
                 changes.remove(sequence);

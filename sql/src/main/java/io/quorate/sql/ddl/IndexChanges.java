@@ -67,7 +67,13 @@ final class IndexChanges {
                 ids.add(column.id());
             } else {
                 SqlType type = session.typeOfIndexed(indexed, false, table);
-                hidden.add(hidden(table, hidden.size(), columns.get(i), type, indexed));
+                hidden.add(
+                        hidden(
+                                table,
+                                hidden.size(),
+                                columns.get(i),
+                                type,
+                                session.definitions().key(indexed, false, table)));
                 TableBuilder.requireIndexable(hidden.getLast());
                 ids.add(hidden.getLast().id());
             }
@@ -76,7 +82,13 @@ final class IndexChanges {
         int predicateId = 0;
         if (where != null) {
             SqlType type = session.typeOfIndexed(where, true, table);
-            hidden.add(hidden(table, hidden.size(), "predicate", type, where));
+            hidden.add(
+                    hidden(
+                            table,
+                            hidden.size(),
+                            "predicate",
+                            type,
+                            session.definitions().key(where, true, table)));
             predicateId = hidden.getLast().id();
         }
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
@@ -113,7 +125,7 @@ final class IndexChanges {
 
     /// A column that stands for what an index holds or asks.
     private static ColumnDescriptor hidden(
-            TableDescriptor table, int number, String name, SqlType type, Expression expression) {
+            TableDescriptor table, int number, String name, SqlType type, String expression) {
         return new ColumnDescriptor(
                         table.nextColumnId() + number,
                         name,
@@ -122,8 +134,7 @@ final class IndexChanges {
                         null,
                         ColumnDescriptor.Identity.NONE,
                         null)
-                .generated(
-                        ColumnDescriptor.Generation.HIDDEN, StoredExpressions.ofTable(expression));
+                .generated(ColumnDescriptor.Generation.HIDDEN, expression);
     }
 
     /// ADD UNIQUE.
@@ -164,7 +175,7 @@ final class IndexChanges {
             for (int position : table.positionsOf(index)) {
                 row[position] = values[next++];
             }
-            throw Backfill.duplicate(table, index, row);
+            throw new Backfill(session).duplicate(table, index, row);
         }
     }
 
@@ -197,7 +208,7 @@ final class IndexChanges {
             TableDescriptor table,
             IndexDescriptor index,
             DdlSession session) {
-        new Backfill(changes).index(table, index, session.hiddenColumns(table));
+        new Backfill(session).index(table, index, session.hiddenColumns(table));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.add(index);
         changes.put(table.withSecondary(secondary));

@@ -52,7 +52,7 @@ public final class IndexRebuilds {
         for (IndexDescriptor index : table.secondary()) {
             if (chosen.test(index)) {
                 IndexDescriptor rebuilt = index.withStorage(meta.allocateIds(1), 1);
-                new Backfill(session.changes()).index(table, rebuilt, session.hiddenColumns(table));
+                new Backfill(session).index(table, rebuilt, session.hiddenColumns(table));
                 indexes.add(rebuilt);
             } else {
                 indexes.add(index);

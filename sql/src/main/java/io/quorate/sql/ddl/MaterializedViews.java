@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.ast.Query;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.Arrays;
 
@@ -25,7 +24,7 @@ final class MaterializedViews {
 
     /// Writes the answer of a query into a table that nobody knows yet; returns the number of rows.
     long fill(TableDescriptor table, Execution rows, DdlSession session) {
-        return new Backfill(session.changes())
+        return new Backfill(session)
                 .load(table, rows, session.hiddenColumns(table), session::nextHiddenRow);
     }
 
@@ -44,8 +43,8 @@ final class MaterializedViews {
                         .query(query.withPopulated(statement.withData()))
                         .build();
         if (statement.withData()) {
-            Query parsed = ViewDependencies.parsed(query.sql());
-            try (Execution rows = session.run(parsed, query.searchPath())) {
+
+            try (Execution rows = session.run(query.definition())) {
                 fill(refreshed, rows, session);
             }
         }

@@ -3,21 +3,21 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateSchema;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.tso.api.ClusterMeta;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE SCHEMA, its renaming, and what moves from one to another.
@@ -75,80 +75,125 @@ final class Namespaces {
             throw TableBuilder.unsupported("renaming schema " + from, 0);
         }
         refuseReserved(to);
-        if (known.hasNamespace(to)) {
+        changes.takeOver(tablesIn(from, known));
+        Schema locked = changes.open();
+        require(from, locked, 0);
+        if (locked.hasNamespace(to)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_SCHEMA, "schema \"" + to + "\" already exists");
         }
-        for (Derived view : known.derived()) {
-            if (view.relation().schema().equals(from) || view.searchPath().contains(from)) {
-                throw TableBuilder.unsupported(
-                        "renaming a schema that view \""
-                                + view.relation().name()
-                                + "\" is in or looks in",
-                        0);
-            }
+        changes.takeOver(tablesIn(from, locked));
+        for (TableDescriptor table : tablesIn(from, changes.open())) {
+            Partitioning parts = table.partitioning();
+            changes.put(
+                    table.change()
+                            .schema(table.schema().equals(from) ? to : table.schema())
+                            .partitioning(
+                                    parts == null
+                                            ? null
+                                            : parts.mapPartitions(each ->
+                                                    each.schema().equals(from)
+                                                            ? each.withName(to, each.name())
+                                                            : each))
+                            .build());
         }
-        List<TableDescriptor> tables =
-                known.tables().stream().filter(table -> table.schema().equals(from)).toList();
-        List<SequenceDescriptor> sequences =
-                known.sequences().stream().filter(each -> each.schema().equals(from)).toList();
-        move(tables, sequences, to, session);
+        locked.sequences().stream()
+                .filter(each -> each.schema().equals(from))
+                .forEach(each -> changes.put(each.withSchema(to)));
+        locked.views().stream()
+                .filter(each -> each.schema().equals(from))
+                .forEach(each -> changes.put(each.withName(to, each.name())));
+        locked.types().stream()
+                .filter(each -> each.schema().equals(from))
+                .forEach(each -> changes.put(each.withName(to, each.name())));
         changes.put(new NamespaceDescriptor(found.oid(), to));
     }
 
-    /// ALTER TABLE … SET SCHEMA. Its indexes and the sequences it owns go with it.
-    static void move(TableDescriptor table, Name schema, DdlSession session) {
-        Schema known = session.changes().known();
-        String to = schema.text();
-        require(to, known, schema.position());
-        if (to.equals(table.schema())) {
-            return;
-        }
-        List<SequenceDescriptor> sequences =
-                known.sequences().stream()
-                        .filter(each -> each.ownerTable() == table.oid())
-                        .toList();
-        move(List.of(table), sequences, to, session);
+    /// The tables that are in a schema or have a partition there.
+    private static List<TableDescriptor> tablesIn(String namespace, Schema schema) {
+        return schema.tables().stream()
+                .filter(table ->
+                        table.schema().equals(namespace)
+                                || TablePart.of(table).stream()
+                                        .anyMatch(part -> part.schema().equals(namespace)))
+                .toList();
     }
 
-    private static void move(
-            List<TableDescriptor> tables,
-            List<SequenceDescriptor> sequences,
-            String to,
-            DdlSession session) {
+    /// SET SCHEMA of any kind of relation; false where there is none of that name.
+    static boolean move(ObjectKind kind, QualifiedName name, Name schema, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        Schema known = changes.known();
-        Map<Long, TableDescriptor> concerned = new LinkedHashMap<>();
-        for (TableDescriptor table : tables) {
-            ViewDependencies.refuseRename(known, table, session);
-            refuseTaken(known, to, table.name());
-            table.secondary().forEach(index -> refuseTaken(known, to, index.name()));
-            concerned.put(table.oid(), table);
+        String to = schema.text();
+        Relation relation = DdlExecutor.find(name, session);
+        if (relation == null) {
+            return moveSequence(kind, name, schema, session);
         }
-        for (SequenceDescriptor sequence : sequences) {
-            refuseTaken(known, to, sequence.name());
-            Set<String> names = Renames.spellings(sequence);
-            for (TableDescriptor table : known.tables()) {
-                if (table.columns().stream().anyMatch(column -> Renames.uses(column, names))) {
-                    concerned.put(table.oid(), table);
-                }
+        Renames.refuseKind(kind, name, Renames.kindOf(relation));
+        if (!isMove(relation.schema(), schema, session)) {
+            return true;
+        }
+        switch (relation) {
+            case TableDescriptor table -> moveTable(table, to, session);
+            case TablePart part -> Renames.renamePartition(part, to, part.name(), session);
+            case ViewDescriptor view -> {
+                refuseTaken(changes.open(), to, view.name());
+                changes.put(Views.current(view, session).withName(to, view.name()));
+            }
+            case SystemView view ->
+                    throw new QuorateException(
+                            ErrorCode.INSUFFICIENT_PRIVILEGE,
+                            "permission denied: \"" + view.name() + "\" is a system catalog");
+        }
+        require(to, changes.open(), schema.position());
+        return true;
+    }
+
+    private static boolean isMove(String from, Name to, DdlSession session) {
+        if (Schema.isTemporary(from) || Schema.isTemporary(to.text())) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot move objects into or out of temporary schemas");
+        }
+        require(to.text(), session.changes().known(), to.position());
+        return !from.equals(to.text());
+    }
+
+    private static boolean moveSequence(
+            ObjectKind kind, QualifiedName name, Name schema, DdlSession session) {
+        Schema locked = session.changes().open();
+        SequenceDescriptor sequence =
+                locked.findSequence(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (sequence == null) {
+            return false;
+        }
+        Renames.refuseKind(kind, name, ObjectKind.SEQUENCE);
+        if (sequence.ownerTable() != 0) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot move an owned sequence into another schema");
+        }
+        if (isMove(sequence.schema(), schema, session)) {
+            refuseTaken(locked, schema.text(), sequence.name());
+            session.changes().put(sequence.withSchema(schema.text()));
+        }
+        return true;
+    }
+
+    /// Its indexes and the sequences it owns go with it.
+    private static void moveTable(TableDescriptor found, String to, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        session.refusePending(found, "ALTER TABLE");
+        changes.takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(changes, found);
+        Schema locked = changes.open();
+        refuseTaken(locked, to, table.name());
+        table.indexes().forEach(index -> refuseTaken(locked, to, index.name()));
+        for (SequenceDescriptor sequence : locked.sequences()) {
+            if (sequence.ownerTable() == table.oid()) {
+                refuseTaken(locked, to, sequence.name());
+                changes.put(sequence.withSchema(to));
             }
         }
-        changes.takeOver(concerned.values());
-        for (TableDescriptor each : concerned.values()) {
-            TableDescriptor table = TableChanges.current(changes, each);
-            List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-            for (SequenceDescriptor sequence : sequences) {
-                columns.replaceAll(column ->
-                        Renames.renamedDefault(
-                                column,
-                                Renames.spellings(sequence),
-                                Identifiers.quote(List.of(to, sequence.name()))));
-            }
-            TableDescriptor changed = table.withColumns(columns, table.nextColumnId());
-            changes.put(tables.contains(each) ? changed.withSchema(to) : changed);
-        }
-        sequences.forEach(sequence -> changes.put(sequence.withSchema(to)));
+        changes.put(table.withSchema(to));
     }
 
     private static void refuseTaken(Schema schema, String namespace, String name) {

@@ -98,7 +98,7 @@ final class PartitionBounds {
                             + type.format()
                             + " has no default operator class for access method \"btree\"");
         }
-        return StoredExpressions.ofTable(element.expression());
+        return session.definitions().key(element.expression(), false, table);
     }
 
     /// A bound that no partition has a part of.
@@ -242,7 +242,7 @@ final class PartitionBounds {
     }
 
     private Object decoded(String text, int key) {
-        return TypeText.decode(types.get(key), text, SessionFormat.DEFAULT);
+        return Partitioning.value(types.get(key), text);
     }
 
     private static QuorateException invalid(String message) {

@@ -384,7 +384,7 @@ final class PartitionChanges {
         if (conditions.size() > parent.checks().size()
                 || !hasKeysOf(table, parent)
                 || !schema.referencesTo(table).isEmpty()
-                || !ViewDependencies.readersOf(table, schema, session).isEmpty()) {
+                || !ViewDependencies.readersOf(table.oid(), 0, schema).isEmpty()) {
             throw TableBuilder.unsupported(
                     "attaching a table with constraints of its own, or that others need", 0);
         }

@@ -2,7 +2,6 @@ package io.quorate.sql.ddl;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -13,10 +12,8 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.print.Identifiers;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 
 /// ALTER … RENAME TO and SET SCHEMA, of whatever kind of relation.
 final class Renames {
@@ -38,8 +35,8 @@ final class Renames {
             refuseKind(kind, name, kindOf(table));
             renameTable(table, to, session);
         } else if (relation instanceof TablePart part) {
-            throw TableBuilder.unsupported(
-                    "renaming partition \"" + part.name() + "\"", name.position());
+            refuseKind(kind, name, ObjectKind.TABLE);
+            renamePartition(part, part.schema(), to, session);
         } else if (relation instanceof ViewDescriptor view) {
             refuseKind(kind, name, kindOf(view));
             renameView(view, to, session);
@@ -65,7 +62,7 @@ final class Renames {
         };
     }
 
-    private static void refuseKind(ObjectKind written, QualifiedName name, ObjectKind actual) {
+    static void refuseKind(ObjectKind written, QualifiedName name, ObjectKind actual) {
         boolean fits =
                 written == actual
                         || written == ObjectKind.TABLE
@@ -85,7 +82,7 @@ final class Renames {
     private static void renameTable(TableDescriptor found, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.known(), found.schema(), to);
-        ViewDependencies.refuseRename(changes.known(), found, session);
+
         changes.takeOver(List.of(found));
         refuseTaken(changes.open(), found.schema(), to);
         changes.put(TableChanges.current(changes, found).withName(to));
@@ -94,8 +91,8 @@ final class Renames {
     private static void renameView(ViewDescriptor view, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
         refuseTaken(changes.open(), view.schema(), to);
-        ViewDependencies.refuseRename(changes.open(), view, session);
-        changes.put(view.withName(to));
+
+        changes.put(Views.current(view, session).withName(view.schema(), to));
     }
 
     private static void renameIndex(
@@ -107,46 +104,36 @@ final class Renames {
         changes.put(ConstraintChanges.renamedIndex(table, from, to));
     }
 
-    /// Defaults name their sequence, and follow.
     private static void renameSequence(SequenceDescriptor found, String to, DdlSession session) {
+        refuseTaken(session.changes().open(), found.schema(), to);
+        session.changes().put(current(found, session).withName(to));
+    }
+
+    static void renamePartition(TablePart part, String schema, String name, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        refuseTaken(changes.known(), found.schema(), to);
-        Set<String> names = spellings(found);
-        List<TableDescriptor> users = new ArrayList<>();
-        for (TableDescriptor table : changes.known().tables()) {
-            if (table.columns().stream().anyMatch(column -> uses(column, names))) {
-                users.add(table);
-            }
+        changes.takeOver(List.of(part.table()));
+        refuseTaken(changes.open(), schema, name);
+        TableDescriptor table = TableChanges.current(changes, part.table());
+        changes.put(
+                table.withPartitioning(
+                        Objects.requireNonNull(table.partitioning())
+                                .mapPartitions(each ->
+                                        each.oid() == part.oid()
+                                                ? each.withName(schema, name)
+                                                : each)));
+    }
+
+    private static SequenceDescriptor current(SequenceDescriptor found, DdlSession session) {
+        SequenceDescriptor sequence = session.changes().open().sequence(found.oid());
+        if (sequence == null) {
+            throw dropped(found.name());
         }
-        changes.takeOver(users);
-        SequenceDescriptor renamed = found.withName(to);
-        String spelled = Identifiers.quote(List.of(renamed.schema(), renamed.name()));
-        for (TableDescriptor user : users) {
-            TableDescriptor table = TableChanges.current(changes, user);
-            List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-            columns.replaceAll(column -> renamedDefault(column, names, spelled));
-            changes.put(table.withColumns(columns, table.nextColumnId()));
-        }
-        changes.put(renamed);
+        return sequence;
     }
 
-    static ColumnDescriptor renamedDefault(ColumnDescriptor column, Set<String> names, String to) {
-        String sql = column.defaultSql();
-        return sql == null || !uses(column, names)
-                ? column
-                : column.withDefault(StoredExpressions.withLiteral(sql, names, to));
-    }
-
-    static boolean uses(ColumnDescriptor column, Set<String> sequenceNames) {
-        String sql = column.defaultSql();
-        return sql != null && StoredExpressions.hasLiteral(sql, sequenceNames);
-    }
-
-    /// How a default may name a sequence.
-    static Set<String> spellings(SequenceDescriptor sequence) {
-        return Set.of(
-                Identifiers.quote(List.of(sequence.schema(), sequence.name())),
-                Identifiers.quote(sequence.name()));
+    static QuorateException dropped(String name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_TABLE, "relation \"" + name + "\" does not exist");
     }
 
     private static void refuseTaken(Schema schema, String schemaName, String name) {

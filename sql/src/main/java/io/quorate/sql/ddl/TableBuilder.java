@@ -18,8 +18,7 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
-import io.quorate.sql.parse.print.AstPrinter;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -234,7 +233,7 @@ final class TableBuilder {
         return nextColumnId;
     }
 
-    /// The new table.
+    /// The new table, without its checks, and with its defaults not bound yet.
     TableDescriptor build() {
         Key primaryKey = null;
         for (Key key : keys) {
@@ -267,12 +266,11 @@ final class TableBuilder {
                 .columns(columns)
                 .primary(primary)
                 .secondary(secondary)
-                .checks(buildChecks())
                 .nextColumnId(nextColumnId)
                 .build();
     }
 
-    List<CheckDescriptor> buildChecks() {
+    List<CheckDescriptor> buildChecks(TableDescriptor table) {
         List<CheckDescriptor> built = new ArrayList<>();
         for (PendingCheck check : checks) {
             Name written = check.name();
@@ -281,7 +279,7 @@ final class TableBuilder {
                     new CheckDescriptor(
                             meta.allocateIds(1),
                             name,
-                            StoredExpressions.ofTable(check.condition())));
+                            session.definitions().check(check.condition(), table)));
         }
         return built;
     }
@@ -328,9 +326,8 @@ final class TableBuilder {
                 .including(includedIds(index.included(), columns, 0));
     }
 
-    /// The conditions as written, for binding them once the table is there.
-    List<Expression> checkConditions() {
-        return checks.stream().map(PendingCheck::condition).toList();
+    boolean hasChecks() {
+        return !checks.isEmpty();
     }
 
     /// The index behind a key constraint over these columns.
@@ -421,7 +418,7 @@ final class TableBuilder {
             case Constraint.NotNull _ -> column.withNotNull(true);
             case Constraint.Null _ -> column;
             case Constraint.Default value ->
-                    column.withDefault(AstPrinter.expression(value.value()));
+                    column.withDefault(StoredExpressions.draft(value.value()));
             case Constraint.Check check -> {
                 check(check);
                 yield column;
@@ -454,7 +451,7 @@ final class TableBuilder {
                     .withPosition(generated.position());
         }
         return column.generated(
-                ColumnDescriptor.Generation.STORED, StoredExpressions.ofTable(generated.value()));
+                ColumnDescriptor.Generation.STORED, StoredExpressions.draft(generated.value()));
     }
 
     private void key(Constraint.Key key, List<String> keyColumns) {
@@ -503,9 +500,7 @@ final class TableBuilder {
     }
 
     private static String nextOf(SequenceDescriptor sequence) {
-        String name =
-                Identifiers.quote(sequence.schema()) + "." + Identifiers.quote(sequence.name());
-        return "nextval('" + name.replace("'", "''") + "'::regclass)";
+        return "nextval(" + BoundSql.constant(SqlType.REGCLASS, sequence.oid()) + ")";
     }
 
     static void refuseCollation(QualifiedName collation) {

@@ -13,7 +13,6 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.row.Keys;
@@ -114,9 +113,9 @@ final class TableChanges {
             case AlterAction.DropNotNull drop ->
                     ColumnChanges.dropNotNull(drop.column().text(), table, session);
             case AlterAction.RenameColumn rename -> ColumnChanges.rename(rename, table, session);
-            case AlterAction.RenameTo rename ->
+            case AlterAction.RenameTo _, AlterAction.SetSchema _ ->
                     throw Check.unreachable("a renaming is none of a table alone");
-            case AlterAction.SetSchema set -> Namespaces.move(table, set.schema(), session);
+
             case AlterAction.SplitAt split -> regions.split(table, split.keys(), session);
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> regions.scatter(table, session);
@@ -170,21 +169,19 @@ final class TableChanges {
         concerned.add(found);
         changes.takeOver(concerned);
         TableDescriptor table = current(changes, found);
-        Schema before = changes.known();
+
         TableBuilder builder = builder(changes, table, session);
         builder.column(add.column());
         builder.sequences().forEach(changes::put);
         ColumnDescriptor column = builder.columns().getFirst();
         List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
         columns.add(table.visibleColumns().size(), column);
+        column =
+                StoredExpressions.bound(
+                        column, table.withColumns(columns, builder.nextColumnId()), session);
+        columns.set(table.visibleColumns().size(), column);
         TableDescriptor changed = table.withColumns(columns, builder.nextColumnId());
-        if (column.isGenerated()) {
-            session.checkGenerated(column, changed);
-        } else if (column.defaultSql() != null) {
-            session.checkDefault(column, Parser.parseExpression(column.defaultSql()));
-        }
         fill(column, table, changed, session);
-        ViewDependencies.refuseNewColumn(table, name, before, session);
         constraints.addChecks(builder, changed, session);
         for (TableBuilder.Key key : builder.keys()) {
             constraints.addKey(builder, key, current(changes, found), session);
@@ -284,7 +281,12 @@ final class TableChanges {
         }
         List<CheckDescriptor> checks = new ArrayList<>();
         for (CheckDescriptor check : table.checks()) {
-            if (!StoredExpressions.namesColumn(check.expressionSql(), name)) {
+            if (!StoredExpressions.namesColumn(check.expressionSql(), name)
+                    && generatedFrom(name, table).stream()
+                            .noneMatch(each ->
+                                    !each.isHidden()
+                                            && StoredExpressions.namesColumn(
+                                                    check.expressionSql(), each.name()))) {
                 checks.add(check);
             }
         }
@@ -294,6 +296,9 @@ final class TableChanges {
         Set<Integer> gone = new TreeSet<>(Set.of(column.id()));
         for (ColumnDescriptor each : generatedFrom(name, table)) {
             gone.add(each.id());
+            if (!each.isHidden()) {
+                generatedFrom(each.name(), table).forEach(hidden -> gone.add(hidden.id()));
+            }
         }
         columns.removeIf(each -> gone.contains(each.id()));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
@@ -329,9 +334,12 @@ final class TableChanges {
         int columnId = IndexChanges.columnOf(table, name).id();
         String on = "column " + name + " of table " + session.shown(table);
         Dependents dependents = new Dependents(session);
+        dependents.going(table, name);
         for (ColumnDescriptor column : generatedFrom(name, table)) {
             if (!column.isHidden()) {
-                dependents.add("column " + column.name() + " of table " + session.shown(table), on);
+                String generated = "column " + column.name() + " of table " + session.shown(table);
+                dependents.add(generated, on);
+                dependents.addUsers(table.oid(), column.id(), generated);
             }
         }
         for (Schema.Reference reference : schema.referencesTo(table)) {
@@ -342,7 +350,8 @@ final class TableChanges {
                 dependents.add(reference, "index " + index.name());
             }
         }
-        ViewDependencies.addReadersOfColumn(table, name, on, schema, session, dependents);
+        dependents.addUsers(table.oid(), columnId, on);
+        dependents.addUsersOfSequences(table, columnId);
         return dependents;
     }
 

@@ -30,8 +30,7 @@ final class TableRewrites {
         columns.replaceAll(column -> column.withMissing(null));
         TableDescriptor moved =
                 after.withColumns(columns, after.nextColumnId()).withStorage(meta.allocateIds(1));
-        new Backfill(session.changes())
-                .rewrite(before, moved, session.conversion(before, moved, using));
+        new Backfill(session).rewrite(before, moved, session.conversion(before, moved, using));
         session.changes().put(moved);
     }
 }

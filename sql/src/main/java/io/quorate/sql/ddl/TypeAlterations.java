@@ -3,7 +3,6 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -14,6 +13,7 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterComposite;
 import io.quorate.sql.parse.ast.ObjectStatement.AttributeAction;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,25 +39,7 @@ final class TypeAlterations {
             return;
         }
         UserTypes.free(new QualifiedName(List.of(schema, toName), name.position()), schema, known);
-        TypeDescriptor moved = type.withName(schema, toName);
-        for (TableDescriptor table : known.tables()) {
-            if (StoredExpressions.nameType(table, type.name())) {
-                throw TableBuilder.unsupported(
-                        "renaming a type that an expression of table \""
-                                + table.name()
-                                + "\" names",
-                        name.position());
-            }
-        }
-        Schema after = session.picture(known.objects().with(moved));
-        for (Derived view : known.derived()) {
-            if (!ViewDependencies.isBindable(view, after, session)) {
-                throw TableBuilder.unsupported(
-                        "renaming a type that view \"" + view.relation().name() + "\" names",
-                        name.position());
-            }
-        }
-        replace(moved, session);
+        replace(type.withName(schema, toName), session);
     }
 
     private static TypeDescriptor find(QualifiedName name, Schema schema, DdlSession session) {
@@ -104,7 +86,17 @@ final class TypeAlterations {
                     session.notice("00000", missing(type, drop.attribute()) + ", skipping");
                     return type;
                 }
-                fields.remove(require(index, type, drop.attribute()));
+                SqlType.Field field = fields.remove(require(index, type, drop.attribute()));
+                String described =
+                        "column "
+                                + field.name()
+                                + " of composite type "
+                                + session.shown(type.schema(), type.name());
+                Dependents dependents = new Dependents(session);
+                dependents.addUsers(type.oid(), field.number(), described);
+                dependents.judge(described, drop.cascade());
+                session.changes().takeOver(dependents.tables());
+                dependents.drop(session.changes());
             }
             case AttributeAction.AlterType alter -> {
                 int index = require(indexOf(type, alter.attribute()), type, alter.attribute());
@@ -170,6 +162,21 @@ final class TypeAlterations {
 
     /// Values that are there are not converted.
     private static void refuseUsed(TypeDescriptor type, DdlSession session) {
+        refuseStored(type, session);
+        Schema schema = session.changes().known();
+        Dependencies.Target target = new Dependencies.Target(type.oid(), 0);
+        if (!ViewDependencies.readersOf(type.oid(), 0, schema).isEmpty()
+                || ExpressionUse.all(schema, session).stream()
+                        .anyMatch(use -> use.targets().contains(target))) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot alter type \""
+                            + type.name()
+                            + "\" because a view or stored expression uses it");
+        }
+    }
+
+    private static void refuseStored(TypeDescriptor type, DdlSession session) {
         for (TableDescriptor table : session.changes().known().tables()) {
             for (ColumnDescriptor column : table.columns()) {
                 if (!substituted(column.type(), type.type(), SqlType.RECORD)
@@ -227,6 +234,10 @@ final class TypeAlterations {
             }
         }
         for (TypeDescriptor other : List.copyOf(changes.open().types())) {
+            if (other instanceof TypeDescriptor.DomainType domain
+                    && !substituted(domain.type(), type, type).equals(domain.type())) {
+                changes.put(domain.withBase(substituted(domain.type(), type, type)));
+            }
             if (other instanceof CompositeType composite && other.oid() != changed.oid()) {
                 List<SqlType.Field> fields = fieldsWith(composite.fields(), type, type);
                 if (!fields.equals(composite.fields())) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// ALTER TABLE … ALTER COLUMN … TYPE, all of one statement at once: their expressions see the row as it
 /// was. What stands on the columns (indexes, CHECKs, foreign keys) is judged anew by the new types.
@@ -42,6 +43,8 @@ final class TypeChanges {
         Map<Integer, Expression> using = new LinkedHashMap<>();
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
+            // Again under the schema lock: a view may have been created meanwhile.
+            refuse(action, old, before, session);
             ColumnDescriptor changed = retyped(old, action, before, session);
             columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
             if (action.using() != null) {
@@ -49,7 +52,10 @@ final class TypeChanges {
             }
         }
         TableDescriptor after =
-                withIndexedTypes(before.withColumns(columns, before.nextColumnId()), session);
+                withIndexedTypes(
+                        RetypedExpressions.fit(
+                                before.withColumns(columns, before.nextColumnId()), session),
+                        session);
         // Judges the casts and the CHECKs, also where no row is to be written.
         session.conversion(before, after, using);
         for (AlterType action : actions) {
@@ -99,8 +105,7 @@ final class TypeChanges {
             }
         }
         Schema schema = session.changes().known();
-        for (Derived view :
-                ViewDependencies.readersOfColumn(table, column.name(), schema, session)) {
+        for (Derived view : ViewDependencies.readersOf(table.oid(), column.id(), schema)) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cannot alter type of a column used by a view or rule")
@@ -215,6 +220,9 @@ final class TypeChanges {
             boolean isIndexed =
                     after.indexes().stream()
                             .anyMatch(index -> index.columnIds().contains(column.id()));
+            if (column.isHidden() && !Objects.equals(old.defaultSql(), column.defaultSql())) {
+                return false;
+            }
             boolean same =
                     old.type().equals(column.type())
                             || isWiderText(old.type(), column.type())

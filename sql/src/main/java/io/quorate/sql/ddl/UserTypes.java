@@ -15,7 +15,6 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableExpression;
-import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -220,26 +219,15 @@ final class UserTypes {
             switch (constraint) {
                 case Constraint.NotNull _ -> notNull = true;
                 case Constraint.Null _ -> notNull = false;
-                case Constraint.Default value -> {
-                    ColumnDescriptor shape =
-                            new ColumnDescriptor(
-                                    1,
-                                    name,
-                                    base,
-                                    false,
-                                    null,
-                                    ColumnDescriptor.Identity.NONE,
-                                    null);
-                    session.checkDefault(shape, value.value());
-                    defaultSql = AstPrinter.expression(value.value());
-                }
+                case Constraint.Default value ->
+                        defaultSql = session.definitions().defaultValue(value.value(), name, base);
                 case Constraint.Check check -> {
-                    session.checkDomain(base, check.condition());
+                    String sql = session.definitions().domainCheck(check.condition(), base);
                     checks.add(
                             new CheckDescriptor(
                                     meta.allocateIds(1),
                                     checkName(check.name(), name, checks),
-                                    AstPrinter.expression(check.condition())));
+                                    sql));
                 }
                 default ->
                         throw TableBuilder.unsupported(
@@ -274,12 +262,12 @@ final class UserTypes {
     /// The columns of arrays of a type, then those of the type itself.
     static List<ColumnDescriptor> columnsOf(TypeDescriptor type, TableDescriptor table) {
         List<ColumnDescriptor> found = new ArrayList<>();
-        for (ColumnDescriptor column : table.columns()) {
+        for (ColumnDescriptor column : table.visibleColumns()) {
             if (column.type().oid() == type.arrayOid()) {
                 found.add(column);
             }
         }
-        for (ColumnDescriptor column : table.columns()) {
+        for (ColumnDescriptor column : table.visibleColumns()) {
             if (column.domain() == type.oid() || column.type().oid() == type.oid()) {
                 found.add(column);
             }

@@ -3,15 +3,16 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
-import io.quorate.sql.bind.Binder.BoundView;
+import io.quorate.sql.bind.DefinitionBinder.BoundView;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateView;
 import io.quorate.sql.parse.ast.Option;
-import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.tso.api.ClusterMeta;
@@ -34,7 +35,7 @@ final class Views {
         SchemaTransaction changes = session.changes();
         Schema schema = changes.open();
         String name = statement.name().last();
-        BoundView bound = session.bindView(statement.query(), session.searchPath(), schema);
+        BoundView bound = session.definitions().view(statement.query());
         List<ViewColumn> columns = columns(statement, bound.columns());
         String schemaName = placeOf(bound, name, place, session);
         ViewDescriptor before = existing(statement, schemaName, schema);
@@ -47,15 +48,43 @@ final class Views {
                         schemaName,
                         name,
                         columns,
-                        AstPrinter.query(bound.query()),
-                        Schema.isTemporary(schemaName)
-                                ? session.searchPath()
-                                : session.lastingPath(),
+                        bound.query(),
                         checkOption(statement),
                         false);
         changes.put(withUpdatable(view, session));
         // Once more as it will be read: it must not be inside itself.
-        session.bindView(ViewDependencies.parsed(view.sql()), view.searchPath(), changes.open());
+        session.definitions().query(view.query());
+    }
+
+    static void renameColumn(
+            ViewDescriptor found, AlterAction.RenameColumn rename, DdlSession session) {
+        ViewDescriptor view = current(found, session);
+        List<String> names = view.columns().stream().map(ViewColumn::name).toList();
+        int index = names.indexOf(rename.from().text());
+        String to = rename.to().text();
+        if (index < 0) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"" + rename.from().text() + "\" does not exist");
+        }
+        if (names.contains(to)) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_COLUMN,
+                    "column \"" + to + "\" of relation \"" + view.name() + "\" already exists");
+        }
+        List<ViewColumn> columns = new ArrayList<>(view.columns());
+        columns.set(
+                index,
+                new ViewColumn(to, columns.get(index).type(), columns.get(index).updatable()));
+        session.changes().put(view.withColumns(columns));
+    }
+
+    /// The view as it is once no other transaction can change the schema.
+    static ViewDescriptor current(ViewDescriptor found, DdlSession session) {
+        if (session.changes().open().relation(found.oid()) instanceof ViewDescriptor view) {
+            return view;
+        }
+        throw Renames.dropped(found.name());
     }
 
     /// That of WITH CHECK OPTION, or of the option that says the same.
@@ -106,7 +135,8 @@ final class Views {
         TemporaryObjects temporary = session.changes().temporary();
         boolean becomesTemporary =
                 !Schema.isTemporary(place)
-                        && bound.relations().stream().anyMatch(temporary::hasRelation);
+                        && Dependencies.of(bound.query(), session.changes().known()).stream()
+                                .anyMatch(target -> temporary.hasRelation(target.oid()));
         if (becomesTemporary) {
             session.notice("00000", "view \"" + name + "\" will be a temporary view");
         }

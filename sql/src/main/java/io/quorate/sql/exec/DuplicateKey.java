@@ -5,8 +5,10 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.TypeText;
 import io.quorate.txn.api.DuplicateError;
@@ -15,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The error if the key of a new row exists in an index, made from what was to be written there.
-record DuplicateKey(TableRows rows, IndexDescriptor index, SessionFormat format)
+record DuplicateKey(TableRows rows, IndexDescriptor index, SessionFormat format, Schema schema)
         implements DuplicateError {
     @Override
     public QuorateException of(ByteSlice key, ByteSlice value) {
@@ -24,18 +26,25 @@ record DuplicateKey(TableRows rows, IndexDescriptor index, SessionFormat format)
                 index.equals(table.primary())
                         ? rows.decode(key, value)
                         : rows.decodeEntry(index, key, value);
-        return error(table, index, row, format);
+        return error(table, index, row, format, schema);
     }
 
     static QuorateException error(
             TableDescriptor table,
             IndexDescriptor index,
             @Nullable Object[] row,
-            SessionFormat format) {
+            SessionFormat format,
+            Schema schema) {
         List<String> names = new ArrayList<>();
         List<String> values = new ArrayList<>();
         for (int position : table.positionsOf(index)) {
-            names.add(table.columns().get(position).indexedAs());
+            names.add(
+                    Deparser.label(
+                            table.columns().get(position),
+                            table,
+                            schema,
+                            List.of(Schema.PUBLIC),
+                            format));
             values.add(shown(table, position, row, format));
         }
         return new QuorateException(

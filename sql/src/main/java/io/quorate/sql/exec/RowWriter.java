@@ -1,12 +1,14 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
@@ -246,12 +248,14 @@ final class RowWriter {
     /// holds no more of them than it tells.
     private DuplicateError duplicate(IndexDescriptor index, @Nullable Object[] row) {
         SessionFormat format = frame.context().call().format();
+        Schema schema =
+                Check.present(frame.context().system(), "rows are written on the gateway").schema();
         if (index.equals(table.primary()) || rows.tellsColumnsOf(index)) {
-            return new DuplicateKey(rows, index, format);
+            return new DuplicateKey(rows, index, format, schema);
         }
         @Nullable Object[] told = rows.columnsOf(index, row);
         TableDescriptor ofRow = table;
-        return (_, _) -> DuplicateKey.error(ofRow, index, told, format);
+        return (_, _) -> DuplicateKey.error(ofRow, index, told, format, schema);
     }
 
     private String failingRow(@Nullable Object[] row) {

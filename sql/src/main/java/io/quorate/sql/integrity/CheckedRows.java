@@ -5,8 +5,10 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeText;
@@ -21,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param revalidation as in [TableCheck#run]
 record CheckedRows(
-        TableRows rows, UnaryOperator<@Nullable Object[]> revalidation, SessionFormat format) {
+        TableRows rows,
+        UnaryOperator<@Nullable Object[]> revalidation,
+        SessionFormat format,
+        Schema schema) {
 
     /// @param values with the hidden columns of indexes
     record Row(ByteSlice key, @Nullable Object[] values, int storedBytes) {}
@@ -104,7 +109,7 @@ record CheckedRows(
         for (int position : positions) {
             ColumnDescriptor column = table().columns().get(position);
             Object value = values[position];
-            names.add(column.indexedAs());
+            names.add(Deparser.label(column, rows.table(), schema, List.of(Schema.PUBLIC), format));
             texts.add(value == null ? "null" : TypeText.encode(column.type(), value, format));
         }
         return names + "=" + texts;

@@ -29,7 +29,7 @@ public final class TableCheck {
     /// @param revalidation copies a row and recomputes its generated and hidden columns; throws if it
     ///     violates NOT NULL, a CHECK, a domain or the partition bounds
     public void run(TableDescriptor table, UnaryOperator<@Nullable Object[]> revalidation) {
-        CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format);
+        CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format, schema);
         List<IndexCheck> indexes =
                 table.secondary().stream()
                         .map(index -> new IndexCheck(rows, index, transaction))

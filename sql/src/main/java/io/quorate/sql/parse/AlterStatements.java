@@ -174,7 +174,10 @@ final class AlterStatements {
                 switch (verb) {
                     case "add" -> new AttributeAction.Add(grammar.objects.attribute());
                     case "drop" ->
-                            new AttributeAction.Drop(tokens.accept("if", "exists"), tokens.name());
+                            new AttributeAction.Drop(
+                                    tokens.accept("if", "exists"),
+                                    tokens.name(),
+                                    tokens.at("cascade"));
                     case "rename" -> {
                         Name from = tokens.name();
                         tokens.expect("to");

@@ -220,6 +220,10 @@ final class UtilityStatements {
 
     Statement admin() {
         int position = tokens.next().position();
+        if (tokens.acceptWord("upgrade")) {
+            tokens.expect("catalog");
+            return new UtilityStatement.UpgradeCatalog(position);
+        }
         tokens.expect("check", "table");
         return new UtilityStatement.CheckTables(grammar.names.qualifiedList(), position);
     }

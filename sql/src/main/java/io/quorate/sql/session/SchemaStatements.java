@@ -6,17 +6,19 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.BindContext;
-import io.quorate.sql.bind.Binder.BoundView;
+import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlSession;
+import io.quorate.sql.ddl.DefinitionUpgrade;
 import io.quorate.sql.ddl.SchemaTransaction;
+import io.quorate.sql.ddl.StoredExpressions;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
@@ -34,6 +36,7 @@ import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
@@ -264,7 +267,11 @@ final class SchemaStatements implements DdlSession {
     @Override
     public @Nullable Object evaluate(Expression expression, SqlType type) {
         String sql =
-                "SELECT CAST(" + AstPrinter.expression(expression) + " AS " + type.format() + ")";
+                "SELECT CAST("
+                        + StoredExpressions.draft(expression)
+                        + " AS "
+                        + AstPrinter.type(nameOf(type))
+                        + ")";
         @Nullable Object[] row = firstRow(sql);
         return row == null ? null : row[0];
     }
@@ -290,7 +297,13 @@ final class SchemaStatements implements DdlSession {
     }
 
     @Override
-    public Execution run(Query query, List<String> searchPath) {
+    public Execution run(StoredQuery query) {
+        return services.planner()
+                .plan(definitions().query(query))
+                .start(context(transactions.schema()));
+    }
+
+    Execution run(Query query, List<String> searchPath) {
         Schema schema = transactions.schema();
         BindContext context = new BindContext(schema, searchPath, session.format());
         return services.planner()
@@ -314,12 +327,6 @@ final class SchemaStatements implements DdlSession {
     @Override
     public int nextHiddenRow() {
         return transactions.nextHiddenRow();
-    }
-
-    @Override
-    public void checkDefault(ColumnDescriptor column, Expression expression) {
-        BindContext context = new BindContext(changes().known(), searchPath(), session.format());
-        services.binder().bindDefault(expression, column, context);
     }
 
     private BindContext bindContext() {
@@ -347,12 +354,6 @@ final class SchemaStatements implements DdlSession {
     }
 
     @Override
-    public void checkDomain(SqlType type, Expression condition) {
-        BindContext context = new BindContext(changes().known(), searchPath(), session.format());
-        services.binder().checkDomain(type, condition, context);
-    }
-
-    @Override
     public boolean isVolatile(ColumnDescriptor column) {
         return Exprs.isVolatile(services.binder().defaultOf(column, bindContext()));
     }
@@ -371,24 +372,32 @@ final class SchemaStatements implements DdlSession {
     }
 
     @Override
-    public void checkCondition(TableDescriptor table, Expression expression) {
-        services.binder().bindCheck(expression, table, bindContext());
+    public DefinitionBinder definitions() {
+        return definitions(searchPath());
     }
 
     @Override
-    public BoundView bindView(Query query, List<String> searchPath, Schema schema) {
-        return services.binder()
-                .bindView(query, new BindContext(schema, searchPath, session.format()));
+    public DefinitionBinder definitions(List<String> searchPath) {
+        Schema schema = changes().known();
+        SessionFormat format =
+                session.format().withNames(services.catalogFunctions().names(schema, searchPath));
+        return services.binder().definitions(new BindContext(schema, searchPath, format));
+    }
+
+    /// Returns the command tag.
+    String upgradeCatalog() {
+        begin(false);
+        new DefinitionUpgrade(services.schemas(), this).run();
+        return "ADMIN UPGRADE CATALOG";
+    }
+
+    TypeName nameOf(SqlType type) {
+        return Deparser.typeName(type, transactions.schema(), List.of());
     }
 
     @Override
     public @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason) {
         return services.binder().updatable(view, bindContext(), reason);
-    }
-
-    @Override
-    public Schema picture(SchemaObjects objects) {
-        return services.schemas().store().picture(changes().known().version(), objects);
     }
 
     @Override

@@ -3,18 +3,18 @@ package io.quorate.sql.session;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
-import io.quorate.sql.bind.Binder.BoundView;
+import io.quorate.sql.bind.DefinitionBinder.BoundView;
 import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.PhysicalPlan;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
-import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
@@ -94,9 +94,10 @@ final class TableCopies {
         }
         TableDescriptor table;
         if (create.materializedView()) {
-            BoundView bound =
-                    statements.bindView(query, statements.searchPath(), transactions.schema());
-            if (bound.relations().stream().anyMatch(transactions.temporary()::hasRelation)) {
+            Schema schema = statements.changes().open();
+            BoundView bound = statements.definitions().view(query);
+            if (Dependencies.of(bound.query(), schema).stream()
+                    .anyMatch(target -> transactions.temporary().hasRelation(target.oid()))) {
                 throw new QuorateException(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "materialized views must not use temporary tables or views");
@@ -105,11 +106,7 @@ final class TableCopies {
             if (table == null) {
                 return tag;
             }
-            MaterializedQuery kept =
-                    new MaterializedQuery(
-                            AstPrinter.query(bound.query()),
-                            statements.lastingPath(),
-                            create.withData());
+            MaterializedQuery kept = new MaterializedQuery(bound.query(), create.withData());
             table = ddl.keepQuery(table, kept, statements);
         } else {
             PhysicalPlan plan = session.plan(query, transactions.schema(), List.of());
@@ -121,12 +118,15 @@ final class TableCopies {
         if (!create.withData()) {
             return tag;
         }
-        try (Execution rows = statements.run(query, statements.searchPath())) {
+        try (Execution rows =
+                table.query() == null
+                        ? statements.run(query, statements.searchPath())
+                        : statements.run(table.query().definition())) {
             return "SELECT " + ddl.fill(table, rows, statements);
         }
     }
 
-    private static TableStatement.CreateTable definition(
+    private TableStatement.CreateTable definition(
             TableStatement.CreateTableAs create, List<OutputColumn> columns) {
         List<Name> names = create.columns();
         if (names.size() > columns.size()) {
@@ -146,7 +146,7 @@ final class TableCopies {
             }
             elements.add(
                     new TableStatement.ColumnDefinition(
-                            name, Parser.parseType(type.format()), null, List.of(), position));
+                            name, statements.nameOf(type), null, List.of(), position));
         }
         return new TableStatement.CreateTable(
                 create.persistence(),

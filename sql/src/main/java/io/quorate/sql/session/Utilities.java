@@ -130,6 +130,7 @@ final class Utilities {
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Rebuild rebuild -> done(integrity.rebuild(rebuild));
             case UtilityStatement.CheckTables check -> done(integrity.check(check));
+            case UtilityStatement.UpgradeCatalog _ -> done(schemaStatements.upgradeCatalog());
             case UtilityStatement.Do code -> throw unsupported("DO", code.position());
             case UtilityStatement.Call call -> throw unsupported("CALL", call.position());
             case Statement.Unsupported other ->

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions over the catalog, by the name of their implementation (`pg_proc.prosrc`). None is
 /// called with a null argument.
-record Answers(CatalogNames names) {
+record Answers(CatalogNames names, Definitions definitions) {
     @Nullable Object call(String function, @Nullable Object[] arguments) {
         return switch (function) {
             case "pg_table_is_visible" -> isTableVisible(oid(arguments));
@@ -35,7 +35,10 @@ record Answers(CatalogNames names) {
             case "pg_collation_is_visible", "pg_opclass_is_visible", "pg_opfamily_is_visible" ->
                     true;
             case "pg_get_userbyid" -> userName(oid(arguments));
-            case "pg_get_expr", "pg_get_expr_ext" -> definitions().expression(text(arguments, 0));
+            case "pg_get_expr", "pg_get_expr_ext" ->
+                    definitions()
+                            .nodeTree(
+                                    text(arguments, 0), number(arguments, 1), isPretty(arguments));
             case "pg_get_indexdef" -> definitions().index(oid(arguments), 0, false);
             case "pg_get_indexdef_ext" ->
                     definitions()
@@ -47,9 +50,12 @@ record Answers(CatalogNames names) {
             case "pg_get_constraintdef_ext" ->
                     definitions().constraint(oid(arguments), (Boolean) present(arguments, 1));
             case "pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap" ->
-                    definitions().view(oid(arguments));
+                    definitions()
+                            .view(
+                                    oid(arguments),
+                                    isPretty(arguments) || function.equals("pg_get_viewdef_wrap"));
             case "pg_get_viewdef_name", "pg_get_viewdef_name_ext" ->
-                    definitions().view(relation(text(arguments, 0)));
+                    definitions().view(relation(text(arguments, 0)), isPretty(arguments));
             case "obj_description" ->
                     comment(arguments.length == 1 ? null : text(arguments, 1), oid(arguments), 0);
             case "col_description" ->
@@ -61,7 +67,7 @@ record Answers(CatalogNames names) {
                             .arguments(
                                     oid(arguments), function.equals("pg_get_function_arguments"));
             case "pg_relation_is_publishable" -> names.schema().table(oid(arguments)) != null;
-            case "pg_get_partkeydef" -> PartitionFamily.keys(names.schema(), oid(arguments));
+            case "pg_get_partkeydef" -> PartitionFamily.keys(definitions, oid(arguments));
             case "pg_partition_ancestors" ->
                     PartitionFamily.ancestors(names.schema(), oid(arguments)).iterator();
             case "pg_partition_root" -> {
@@ -217,8 +223,8 @@ record Answers(CatalogNames names) {
         return oid;
     }
 
-    private Definitions definitions() {
-        return new Definitions(names);
+    private static boolean isPretty(@Nullable Object[] arguments) {
+        return Boolean.TRUE.equals(arguments[arguments.length - 1]);
     }
 
     private static long oid(@Nullable Object[] arguments) {

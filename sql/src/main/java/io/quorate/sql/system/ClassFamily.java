@@ -80,7 +80,7 @@ final class ClassFamily {
                     .set("relam", parted ? 0 : Oids.HEAP)
                     .set("relnatts", part.columns().size())
                     .set("relispartition", true)
-                    .set("relpartbound", PartitionFamily.bound(part, schema))
+                    .set("relpartbound", PartitionFamily.storedBound(part))
                     .set("relreplident", "d");
         }
         for (ViewDescriptor view : schema.views()) {
@@ -226,7 +226,7 @@ final class ClassFamily {
                             .set("oid", Oids.columnDefault(table.oid(), column.id()))
                             .set("adrelid", table.oid())
                             .set("adnum", column.id())
-                            .set("adbin", Definitions.defaultOf(column));
+                            .set("adbin", column.defaultSql());
                 }
             }
         }

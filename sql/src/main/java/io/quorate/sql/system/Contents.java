@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,18 @@ final class Contents {
     private final Map<
                     String, Function<Shape, Function<SystemContext, Iterable<@Nullable Object[]>>>>
             makers = new LinkedHashMap<>();
+
+    private final Function<SystemContext, Definitions> definitions;
+
+    Contents(Function<SystemContext, Definitions> definitions) {
+        this.definitions = definitions;
+    }
+
+    /// Fills in rows that show stored definitions.
+    @FunctionalInterface
+    interface OfDefinitions {
+        void fill(Schema schema, Definitions definitions, RowSet rows);
+    }
 
     /// Fills in the rows of one relation.
     @FunctionalInterface
@@ -33,7 +46,24 @@ final class Contents {
 
     /// Rows that follow from the schema alone; they are kept until another schema is asked for.
     void ofSchema(String schemaName, String relation, OfSchema content) {
-        put(schemaName, relation, shape -> new KeptRows(shape, content)::rows);
+        put(
+                schemaName,
+                relation,
+                shape -> new KeptRows<>(shape, SystemContext::schema, content::fill)::rows);
+    }
+
+    /// Rows that are kept until the schema, or the reader's search path or formats, differ.
+    void ofDefinitions(String schemaName, String relation, OfDefinitions content) {
+        put(
+                schemaName,
+                relation,
+                shape ->
+                        new KeptRows<>(
+                                        shape,
+                                        definitions,
+                                        (shown, rows) ->
+                                                content.fill(shown.names().schema(), shown, rows))
+                                ::rows);
     }
 
     void ofSession(String schemaName, String relation, OfSession content) {
@@ -72,26 +102,28 @@ final class Contents {
         Check.that(before == null, "%s is registered once", relation);
     }
 
-    /// The rows of the schema asked for last. Sessions share them and nobody changes them.
-    private static final class KeptRows {
+    /// The rows for the key asked for last. Sessions share them and nobody changes them.
+    private static final class KeptRows<K> {
         private final Shape shape;
-        private final OfSchema content;
+        private final Function<SystemContext, K> keyOf;
+        private final BiConsumer<K, RowSet> content;
         private final AtomicReference<@Nullable Kept> kept = new AtomicReference<>();
 
-        private record Kept(Schema schema, List<@Nullable Object[]> rows) {}
+        private record Kept(Object key, List<@Nullable Object[]> rows) {}
 
-        KeptRows(Shape shape, OfSchema content) {
+        KeptRows(Shape shape, Function<SystemContext, K> keyOf, BiConsumer<K, RowSet> content) {
             this.shape = shape;
+            this.keyOf = keyOf;
             this.content = content;
         }
 
         Iterable<@Nullable Object[]> rows(SystemContext context) {
-            Schema schema = context.schema();
+            K key = keyOf.apply(context);
             Kept last = kept.get();
-            if (last == null || last.schema() != schema) {
+            if (last == null || !last.key().equals(key)) {
                 RowSet rows = new RowSet(shape);
-                content.fill(schema, rows);
-                last = new Kept(schema, new ArrayList<>(rows.rows()));
+                content.accept(key, rows);
+                last = new Kept(key, new ArrayList<>(rows.rows()));
                 kept.set(last);
             }
             return last.rows();

@@ -1,27 +1,37 @@
 package io.quorate.sql.system;
 
+import io.quorate.sql.bind.BindContext;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.ObjectIndex.OfTable;
-import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.SessionFormat;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Objects as the statements that would make them.
-record Definitions(CatalogNames names) {
-    /// `'public.t_id_seq'::regclass` as defaults keep it.
-    private static final Pattern STORED_REGCLASS = Pattern.compile("'((?:[^']|'')+)'::regclass");
+record Definitions(CatalogNames names, SessionFormat format, Binder binder) {
 
     /// The statement for an index, or one of its columns.
     ///
@@ -34,7 +44,7 @@ record Definitions(CatalogNames names) {
         }
         List<ColumnDescriptor> all = found.table().columnsOf(found.part());
         if (column > 0) {
-            return column > all.size() ? null : shown(all.get(column - 1));
+            return column > all.size() ? null : indexed(all.get(column - 1), found.table(), pretty);
         }
         String predicate = IndexFamily.predicate(found.table(), found.part());
         return "CREATE "
@@ -45,11 +55,13 @@ record Definitions(CatalogNames names) {
                 + tableName(found.table(), pretty)
                 + " USING btree ("
                 + IndexFamily.columns(found.table(), found.part()).stream()
-                        .map(each -> indexed(each, pretty))
+                        .map(each -> indexed(each, found.table(), pretty))
                         .collect(Collectors.joining(", "))
                 + ")"
                 + included(found)
-                + (predicate == null ? "" : " WHERE " + predicate);
+                + (predicate == null
+                        ? ""
+                        : " WHERE " + expression(predicate, found.table(), pretty));
     }
 
     private static String included(OfTable<IndexDescriptor> index) {
@@ -57,35 +69,35 @@ record Definitions(CatalogNames names) {
         return ids.isEmpty() ? "" : " INCLUDE (" + columnList(columns(index.table(), ids)) + ")";
     }
 
-    /// Whole definitions have expressions that are no calls in two pairs of parentheses.
-    private static String indexed(ColumnDescriptor column, boolean pretty) {
-        String shown = shown(column);
-        return column.isHidden() && !pretty && shown.startsWith("(") ? "(" + shown + ")" : shown;
-    }
-
-    private static String shown(ColumnDescriptor column) {
-        return column.isHidden() ? column.indexedAs() : Identifiers.quote(column.name());
-    }
-
-    /// The default of a column as PostgreSQL keeps it: a string says of which type it is.
-    static @Nullable String defaultOf(ColumnDescriptor column) {
+    private String indexed(ColumnDescriptor column, TableDescriptor table, boolean pretty) {
         String sql = column.defaultSql();
-        boolean isString =
-                sql != null
-                        && sql.startsWith("'")
-                        && Parser.parseExpression(sql) instanceof Expression.StringLiteral;
-        return isString ? sql + "::" + column.type().withTypmod(-1).format() : sql;
+        return column.isHidden() && sql != null
+                ? Deparser.element(stored().deparse(sql, table), pretty)
+                : Identifiers.quote(column.name());
     }
 
-    /// The query of a view.
-    static String view(String sql) {
-        return " " + sql + ";";
+    DefinitionBinder stored() {
+        return binder.definitions(new BindContext(names.schema(), names.searchPath(), format));
     }
 
-    @Nullable String view(long oid) {
+    /// Null for what is no view, and for a temporary view whose sources another session has dropped.
+    @Nullable String view(long oid, boolean pretty) {
         for (Derived view : names.schema().derived()) {
-            if (view.oid() == oid) {
-                return view(view.sql());
+            if (view.oid() == oid
+                    && (!Schema.isTemporary(view.relation().schema())
+                            || Sources.exist(view.query(), names.schema()))) {
+                List<? extends RelationColumn> columns =
+                        view.relation() instanceof TableDescriptor table
+                                ? table.visibleColumns()
+                                : view.relation().columns();
+                return AstPrinter.definition(
+                                stored().deparse(
+                                                view.query(),
+                                                columns.stream()
+                                                        .map(RelationColumn::name)
+                                                        .toList()),
+                                pretty)
+                        + ";";
             }
         }
         return null;
@@ -95,8 +107,18 @@ record Definitions(CatalogNames names) {
     @Nullable String constraint(long oid, boolean pretty) {
         OfTable<CheckDescriptor> check = names.objects().check(oid);
         if (check != null) {
-            String expression = unwrapped(expression(check.part().expressionSql()));
-            return pretty ? "CHECK (" + expression + ")" : "CHECK ((" + expression + "))";
+            return "CHECK ("
+                    + expression(check.part().expressionSql(), check.table(), pretty)
+                    + ")";
+        }
+        for (TypeDescriptor type : names.schema().types()) {
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                for (CheckDescriptor each : domain.checks()) {
+                    if (each.oid() == oid) {
+                        return "CHECK (" + expression(each.expressionSql(), null, pretty) + ")";
+                    }
+                }
+            }
         }
         OfTable<ForeignKeyDescriptor> foreignKey = names.objects().foreignKey(oid);
         if (foreignKey != null) {
@@ -146,38 +168,39 @@ record Definitions(CatalogNames names) {
         return ids.stream().map(id -> table.columns().get(table.positionOf(id))).toList();
     }
 
-    /// A stored expression with the names of relations as the search path asks for them.
-    String expression(String stored) {
-        Matcher matcher = STORED_REGCLASS.matcher(stored);
-        return matcher.replaceAll(
-                match -> Matcher.quoteReplacement(shortened(match.group(), match.group(1))));
-    }
-
-    /// Without the pair of parentheses around the whole, where there is one.
-    private static String unwrapped(String expression) {
-        int depth = 0;
-        boolean quoted = false;
-        for (int i = 0; i < expression.length(); i++) {
-            char c = expression.charAt(i);
-            if (c == '\'' || c == '"') {
-                quoted = !quoted;
-            } else if (!quoted && c == '(') {
-                depth++;
-            } else if (!quoted && c == ')') {
-                depth--;
-            }
-            if (depth == 0) {
-                boolean whole = i > 0 && i == expression.length() - 1;
-                return whole ? expression.substring(1, i) : expression;
-            }
+    /// @param table null for an expression of a domain
+    @Nullable String expression(
+            @Nullable String sql, @Nullable TableDescriptor table, boolean pretty) {
+        if (sql == null) {
+            return null;
         }
-        return expression;
+        Expression shown = stored().deparse(sql, table);
+        return table == null
+                ? AstPrinter.domainDefinition(shown, pretty)
+                : AstPrinter.definition(shown, pretty);
     }
 
-    private String shortened(String whole, String name) {
-        Long oid = names.oidOf(SqlType.REGCLASS, name.replace("''", "'"));
-        String shown = oid == null ? null : names.relationName(oid);
-        return shown == null ? whole : Identifiers.literal(shown) + "::regclass";
+    /// A value of a `pg_node_tree` column: a partition bound, or stored expressions separated by commas.
+    @Nullable String nodeTree(String tree, long relationOid, boolean pretty) {
+        Relation relation = names.schema().relation(relationOid);
+        if (tree.equals("DEFAULT") || tree.startsWith("FOR VALUES ")) {
+            return relation instanceof TablePart part ? PartitionFamily.bound(part, this) : tree;
+        }
+        TableDescriptor table =
+                relation instanceof TablePart part
+                        ? part.table()
+                        : names.schema().table(relationOid);
+        List<@Nullable String> shown = new ArrayList<>();
+        for (Expression each :
+                ((Compound.Row) Parser.parseExpression("ROW(" + tree + ")")).elements()) {
+            String sql = AstPrinter.expression(each);
+            shown.add(
+                    expression(
+                            UnboundText.isMarked(tree) ? UnboundText.mark(sql) : sql,
+                            table,
+                            pretty));
+        }
+        return String.join(", ", shown);
     }
 
     private @Nullable String tableName(TableDescriptor table, boolean pretty) {
@@ -187,6 +210,8 @@ record Definitions(CatalogNames names) {
     }
 
     private static String columnList(List<ColumnDescriptor> columns) {
-        return columns.stream().map(Definitions::shown).collect(Collectors.joining(", "));
+        return columns.stream()
+                .map(column -> Identifiers.quote(column.name()))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -8,7 +8,8 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.ColumnUse;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.StoredExpressions;
 import io.quorate.sql.type.NetworkTypes;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlArray;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -76,8 +78,8 @@ final class IndexFamily {
     private static @Nullable String expressions(List<ColumnDescriptor> columns) {
         List<String> texts = new ArrayList<>();
         for (ColumnDescriptor column : columns) {
-            if (column.isHidden()) {
-                texts.add(column.indexedAs());
+            if (column.isHidden() && column.defaultSql() != null) {
+                texts.add(column.defaultSql());
             }
         }
         return texts.isEmpty() ? null : String.join(", ", texts);
@@ -86,7 +88,7 @@ final class IndexFamily {
     /// The condition of a partial index.
     static @Nullable String predicate(TableDescriptor table, IndexDescriptor index) {
         int position = table.positionOf(index.predicateId());
-        return position < 0 ? null : table.columns().get(position).indexedAs();
+        return position < 0 ? null : table.columns().get(position).defaultSql();
     }
 
     /// What an index goes by.
@@ -145,6 +147,20 @@ final class IndexFamily {
     }
 
     private static void constraints(Schema schema, RowSet rows) {
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                for (CheckDescriptor check : domain.checks()) {
+                    constraint(
+                                    rows,
+                                    Oids.schema(schema, domain.schema()),
+                                    check.oid(),
+                                    check.name(),
+                                    "c")
+                            .set("contypid", domain.oid())
+                            .set("conbin", check.expressionSql());
+                }
+            }
+        }
         for (TableDescriptor table : schema.tables()) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = constraintName(index);
@@ -201,13 +217,18 @@ final class IndexFamily {
 
     private static RowSet.Row constraint(
             Schema schema, RowSet rows, TableDescriptor table, long oid, String name, String type) {
+        return constraint(rows, Oids.schema(schema, table.schema()), oid, name, type)
+                .set("conrelid", table.oid());
+    }
+
+    private static RowSet.Row constraint(
+            RowSet rows, long namespace, long oid, String name, String type) {
         return rows.row()
                 .set("oid", oid)
                 .set("conname", name)
-                .set("connamespace", Oids.schema(schema, table.schema()))
+                .set("connamespace", namespace)
                 .set("contype", type)
                 .set("convalidated", true)
-                .set("conrelid", table.oid())
                 .set("confupdtype", " ")
                 .set("confdeltype", " ")
                 .set("confmatchtype", " ")
@@ -222,7 +243,8 @@ final class IndexFamily {
     /// The columns that a check speaks of.
     static List<ColumnDescriptor> mentioned(TableDescriptor table, CheckDescriptor check) {
         return table.visibleColumns().stream()
-                .filter(column -> ColumnUse.mentions(check.expressionSql(), column.name()))
+                .filter(column ->
+                        StoredExpressions.namesColumn(check.expressionSql(), column.name()))
                 .toList();
     }
 

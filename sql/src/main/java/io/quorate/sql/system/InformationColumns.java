@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Typmods;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// information_schema.columns.
@@ -33,10 +34,10 @@ final class InformationColumns {
     }
 
     void register(Contents contents) {
-        contents.ofSchema(INFORMATION_SCHEMA, "columns", this::columns);
+        contents.ofDefinitions(INFORMATION_SCHEMA, "columns", this::columns);
     }
 
-    private void columns(Schema schema, RowSet rows) {
+    private void columns(Schema schema, Definitions definitions, RowSet rows) {
         for (Shape shape : systemRelations) {
             int number = 0;
             for (RelationColumn column : shape.columns()) {
@@ -65,9 +66,13 @@ final class InformationColumns {
                 if (column.isGenerated()) {
                     row.setYesNo("is_identity", false)
                             .set("is_generated", "ALWAYS")
-                            .set("generation_expression", column.defaultSql());
+                            .set(
+                                    "generation_expression",
+                                    definitions.expression(column.defaultSql(), table, false));
                 } else if (column.identity() == Identity.NONE) {
-                    row.set("column_default", Definitions.defaultOf(column))
+                    row.set(
+                                    "column_default",
+                                    definitions.expression(column.defaultSql(), table, false))
                             .setYesNo("is_identity", false);
                 } else {
                     setIdentity(row, schema, table, column);

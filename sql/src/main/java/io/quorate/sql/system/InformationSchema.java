@@ -28,11 +28,11 @@ final class InformationSchema {
 
     void register(Contents contents) {
         contents.ofSchema(INFORMATION_SCHEMA, "tables", this::tables);
-        contents.ofSchema(INFORMATION_SCHEMA, "views", this::views);
+        contents.ofDefinitions(INFORMATION_SCHEMA, "views", this::views);
         contents.ofSchema(INFORMATION_SCHEMA, "schemata", this::schemata);
         contents.ofSchema(INFORMATION_SCHEMA, "sequences", this::sequences);
         contents.ofSchema(INFORMATION_SCHEMA, "table_constraints", this::tableConstraints);
-        contents.ofSchema(INFORMATION_SCHEMA, "check_constraints", this::checkConstraints);
+        contents.ofDefinitions(INFORMATION_SCHEMA, "check_constraints", this::checkConstraints);
         contents.ofSchema(INFORMATION_SCHEMA, "key_column_usage", this::keyColumns);
         contents.ofSchema(INFORMATION_SCHEMA, "referential_constraints", this::references);
         contents.ofSchema(INFORMATION_SCHEMA, "constraint_column_usage", this::constraintColumns);
@@ -86,7 +86,7 @@ final class InformationSchema {
                 .setYesNo("is_typed", false);
     }
 
-    private void views(Schema schema, RowSet rows) {
+    private void views(Schema schema, Definitions definitions, RowSet rows) {
         for (Shape shape : systemRelations) {
             if (!shape.table()) {
                 view(rows, shape.schema(), shape.name());
@@ -94,7 +94,7 @@ final class InformationSchema {
         }
         for (ViewDescriptor view : schema.views()) {
             view(rows, view.schema(), view.name())
-                    .set("view_definition", Definitions.view(view.sql()))
+                    .set("view_definition", definitions.view(view.oid(), false))
                     .set("check_option", view.checkOption().name())
                     .setYesNo("is_updatable", view.updatable())
                     .setYesNo("is_insertable_into", view.updatable());
@@ -204,11 +204,16 @@ final class InformationSchema {
                 + "_not_null";
     }
 
-    private void checkConstraints(Schema schema, RowSet rows) {
+    private void checkConstraints(Schema schema, Definitions definitions, RowSet rows) {
         for (TableDescriptor table : schema.tables()) {
             for (CheckDescriptor check : table.checks()) {
                 constraint(rows, table, check.name())
-                        .set("check_clause", "(" + check.expressionSql() + ")");
+                        .set(
+                                "check_clause",
+                                "("
+                                        + definitions.expression(
+                                                check.expressionSql(), table, false)
+                                        + ")");
             }
             for (ColumnDescriptor column : table.columns()) {
                 if (column.notNull()) {

@@ -15,20 +15,20 @@ import java.util.List;
 /// pg_indexes, pg_sequences and the lists of statistics.
 final class ListingFamily {
     private final List<Shape> systemRelations;
-    private final RoutineNames routines;
+
     private final String superuser;
 
-    ListingFamily(List<Shape> systemRelations, RoutineNames routines, String superuser) {
+    ListingFamily(List<Shape> systemRelations, String superuser) {
         this.systemRelations = List.copyOf(systemRelations);
-        this.routines = routines;
+
         this.superuser = superuser;
     }
 
     void register(Contents contents) {
         contents.ofSchema(PG_CATALOG, "pg_tables", this::tables);
-        contents.ofSchema(PG_CATALOG, "pg_views", this::views);
-        contents.ofSchema(PG_CATALOG, "pg_matviews", this::materializedViews);
-        contents.ofSchema(PG_CATALOG, "pg_indexes", this::indexes);
+        contents.ofDefinitions(PG_CATALOG, "pg_views", this::views);
+        contents.ofDefinitions(PG_CATALOG, "pg_matviews", this::materializedViews);
+        contents.ofDefinitions(PG_CATALOG, "pg_indexes", this::indexes);
         contents.ofSchema(PG_CATALOG, "pg_sequences", this::sequences);
         for (String relation :
                 List.of(
@@ -68,7 +68,7 @@ final class ListingFamily {
     }
 
     /// The system's own are computed, so that no definition can be shown.
-    private void views(Schema schema, RowSet rows) {
+    private void views(Schema schema, Definitions definitions, RowSet rows) {
         for (Shape shape : systemRelations) {
             if (!shape.table()) {
                 rows.row()
@@ -82,11 +82,11 @@ final class ListingFamily {
                     .set("schemaname", view.schema())
                     .set("viewname", view.name())
                     .set("viewowner", superuser)
-                    .set("definition", Definitions.view(view.sql()));
+                    .set("definition", definitions.view(view.oid(), false));
         }
     }
 
-    private void materializedViews(Schema schema, RowSet rows) {
+    private void materializedViews(Schema schema, Definitions definitions, RowSet rows) {
         for (TableDescriptor table : schema.tables()) {
             MaterializedQuery query = table.query();
             if (query != null) {
@@ -96,15 +96,13 @@ final class ListingFamily {
                         .set("matviewowner", superuser)
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty())
                         .set("ispopulated", query.populated())
-                        .set("definition", Definitions.view(query.sql()));
+                        .set("definition", definitions.view(table.oid(), false));
             }
         }
     }
 
-    private void indexes(Schema schema, RowSet rows) {
-        CatalogNames names =
-                new CatalogNames(new ObjectIndex(schema), routines, superuser, List.of());
-        Definitions definitions = new Definitions(names);
+    private void indexes(Schema schema, Definitions definitions, RowSet rows) {
+
         for (TableDescriptor table : schema.tables()) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 rows.row()

@@ -3,7 +3,6 @@ package io.quorate.sql.system;
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Limit;
@@ -13,12 +12,15 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeCategory;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypeText;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -63,12 +65,18 @@ final class PartitionFamily {
                 .set("partdefid", rest == null ? 0 : rest.oid());
     }
 
-    /// As PARTITION BY has it: `RANGE (a, lower(b))`; null for what is not parted.
-    static @Nullable String keys(Schema schema, long oid) {
+    /// As PARTITION BY has it: `RANGE (a, lower(b))`; null for what is not partitioned.
+    static @Nullable String keys(Definitions definitions, long oid) {
+        Schema schema = definitions.names().schema();
         Partitioning parts = partsOf(schema, oid);
+        TableDescriptor table =
+                schema.relation(oid) instanceof TablePart part ? part.table() : schema.table(oid);
         return parts == null
                 ? null
-                : parts.strategy() + " (" + String.join(", ", parts.keys()) + ")";
+                : parts.keys().stream()
+                        .map(key ->
+                                Deparser.element(definitions.stored().deparse(key, table), false))
+                        .collect(Collectors.joining(", ", parts.strategy() + " (", ")"));
     }
 
     private static @Nullable Partitioning partsOf(Schema schema, long oid) {
@@ -127,47 +135,59 @@ final class PartitionFamily {
         }
     }
 
-    /// As FOR VALUES has it.
-    static String bound(TablePart part, Schema schema) {
-        Partitioning parts = Check.present(partsOf(schema, part.parent()), "a part of something");
-        return switch (part.partition().bound()) {
+    /// For `pg_class.relpartbound`.
+    static String storedBound(TablePart part) {
+        return bound(part.partition().bound(), (value, _) -> Identifiers.literal(value));
+    }
+
+    /// As FOR VALUES has it, in the reader's formats.
+    static String bound(TablePart part, Definitions definitions) {
+        Partitioning parts =
+                Check.present(
+                        partsOf(definitions.names().schema(), part.parent()),
+                        "a part of something");
+        return bound(
+                part.partition().bound(),
+                (stored, key) -> {
+                    SqlType type = definitions.stored().typeOf(parts.keys().get(key), part.table());
+                    Object value = Partitioning.value(type, stored);
+                    String text = TypeText.encode(type, value, definitions.format());
+                    boolean isNumber =
+                            type.kind() == TypeKind.INT4
+                                    ? text.matches("\\d+")
+                                    : type.kind() == TypeKind.NUMERIC
+                                            && text.matches("\\d+\\.\\d+");
+                    return value instanceof Boolean
+                            ? value.toString()
+                            : isNumber ? text : Identifiers.literal(text);
+                });
+    }
+
+    /// @param shown prints a stored value, given the index of its key
+    private static String bound(Bound bound, BiFunction<String, Integer, String> shown) {
+        return switch (bound) {
             case Bound.Default _ -> "DEFAULT";
             case Bound.In in ->
                     in.values().stream()
-                            .map(value -> shown(value, parts.keys().getFirst(), part.table()))
+                            .map(value -> value == null ? "NULL" : shown.apply(value, 0))
                             .collect(Collectors.joining(", ", "FOR VALUES IN (", ")"));
             case Bound.Range range ->
                     "FOR VALUES FROM ("
-                            + limits(range.from(), parts, part.table())
+                            + limits(range.from(), shown)
                             + ") TO ("
-                            + limits(range.to(), parts, part.table())
+                            + limits(range.to(), shown)
                             + ")";
         };
     }
 
-    private static String limits(List<Limit> limits, Partitioning parts, TableDescriptor table) {
+    private static String limits(List<Limit> limits, BiFunction<String, Integer, String> shown) {
         List<String> all = new ArrayList<>();
-        for (int i = 0; i < limits.size(); i++) {
-            Limit limit = limits.get(i);
+        for (Limit limit : limits) {
             all.add(
                     limit.text() != null
-                            ? shown(limit.text(), parts.keys().get(i), table)
+                            ? shown.apply(limit.text(), all.size())
                             : limit.side() < 0 ? "MINVALUE" : "MAXVALUE");
         }
         return String.join(", ", all);
-    }
-
-    /// Numbers stand without quotes.
-    private static String shown(@Nullable String value, String key, TableDescriptor table) {
-        if (value == null) {
-            return "NULL";
-        }
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (Identifiers.quote(column.name()).equals(key)
-                    && column.type().category() == TypeCategory.NUMERIC) {
-                return value;
-            }
-        }
-        return "'" + value.replace("'", "''") + "'";
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sql.system;
 
 import io.quorate.common.metrics.Metrics;
+import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.function.Functions;
@@ -24,17 +25,24 @@ public final class SystemCatalog {
     private final Map<String, SystemView> views = new TreeMap<>();
     private final RoutineNames routines;
     private final String superuser;
+    private final Binder binder;
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     /// @param superuser the role that owns everything
     public SystemCatalog(Metrics metrics, Functions functions, String database, String superuser) {
         this.superuser = superuser;
+        binder = new Binder(functions);
         routines = new RoutineNames(functions);
         add(MetricsView.of(metrics));
 
         List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG));
         shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA));
-        Contents contents = new Contents();
+        Contents contents =
+                new Contents(context ->
+                        definitions(
+                                context.schema(),
+                                context.searchPath().get(),
+                                context.format().get()));
         TypeTable types = new TypeTable();
         RoleFamily roles = new RoleFamily(superuser);
         roles.register(contents);
@@ -47,7 +55,7 @@ public final class SystemCatalog {
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);
         new StatisticsView(routines, superuser).register(contents);
-        new ListingFamily(shapes, routines, superuser).register(contents);
+        new ListingFamily(shapes, superuser).register(contents);
         new InformationSchema(shapes, database, superuser).register(contents);
         new InformationColumns(shapes, database).register(contents);
         shapes.forEach(shape -> add(contents.view(shape)));
@@ -81,7 +89,10 @@ public final class SystemCatalog {
                     Schema schema,
                     List<String> searchPath,
                     SessionFormat format) {
-                return new Answers(namesIn(schema, searchPath)).call(function, arguments);
+                return new Answers(
+                                namesIn(schema, searchPath),
+                                definitions(schema, searchPath, format))
+                        .call(function, arguments);
             }
 
             @Override
@@ -93,5 +104,10 @@ public final class SystemCatalog {
 
     private CatalogNames namesIn(Schema schema, List<String> searchPath) {
         return new CatalogNames(objects.of(schema), routines, superuser, searchPath);
+    }
+
+    private Definitions definitions(Schema schema, List<String> searchPath, SessionFormat format) {
+        CatalogNames names = namesIn(schema, searchPath);
+        return new Definitions(names, format.withNames(names).withTransactionMicros(0), binder);
     }
 }

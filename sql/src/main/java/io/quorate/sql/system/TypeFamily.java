@@ -20,13 +20,13 @@ final class TypeFamily {
     }
 
     void register(Contents contents) {
-        contents.ofSchema(Schema.PG_CATALOG, "pg_type", this::types);
+        contents.ofDefinitions(Schema.PG_CATALOG, "pg_type", this::types);
         contents.ofSchema(Schema.PG_CATALOG, "pg_enum", TypeFamily::labels);
         contents.ofSchema(Schema.PG_CATALOG, "pg_range", (schema, rows) -> ranges(rows));
         contents.ofSchema(Schema.PG_CATALOG, "pg_collation", (schema, rows) -> collations(rows));
     }
 
-    private void types(Schema schema, RowSet rows) {
+    private void types(Schema schema, Definitions definitions, RowSet rows) {
         for (SqlType type : Types.all()) {
             type(rows, type, types.of(type));
         }
@@ -48,7 +48,10 @@ final class TypeFamily {
                         .set("typbasetype", domain.type().oid())
                         .set("typtypmod", domain.type().typmod())
                         .set("typnotnull", domain.notNull())
-                        .set("typdefault", domain.defaultSql());
+                        .set("typdefaultbin", domain.defaultSql())
+                        .set(
+                                "typdefault",
+                                definitions.expression(domain.defaultSql(), null, false));
             }
             if (made instanceof TypeDescriptor.CompositeType composite) {
                 row.set("typrelid", composite.relationOid());

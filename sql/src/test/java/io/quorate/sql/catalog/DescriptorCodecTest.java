@@ -17,14 +17,18 @@ import org.junit.jupiter.api.Test;
 /// What was stored is what is read, by this release and from the one before.
 final class DescriptorCodecTest {
     private static final ColumnDescriptor COLUMN =
-            new ColumnDescriptor(1, "a", SqlType.INT4, true, "5", Identity.NONE, null);
+            new ColumnDescriptor(
+                    1, "a", SqlType.INT4, true, UnboundText.mark("5"), Identity.NONE, null);
 
     private static TableDescriptor table(List<ForeignKeyDescriptor> foreignKeys) {
         return new TableDraft(20_000, "public", "t")
                 .version(3)
                 .columns(List.of(COLUMN))
                 .primary(new IndexDescriptor(20_001, 1, "t_pkey", true, true, List.of(1), "t_pkey"))
-                .checks(List.of(new CheckDescriptor(20_002, "t_a_check", "(a > 0)")))
+                .checks(
+                        List.of(
+                                new CheckDescriptor(
+                                        20_002, "t_a_check", UnboundText.mark("(a > 0)"))))
                 .foreignKeys(foreignKeys)
                 .writesBlocked(true)
                 .build();
@@ -153,8 +157,18 @@ final class DescriptorCodecTest {
                         "public",
                         "v",
                         List.of(new ViewColumn("a", SqlType.varchar(7), true)),
-                        "SELECT t.a FROM t",
-                        List.of("public"),
+                        new StoredQuery(
+                                "SELECT t.a FROM pg_bound.\"0\"",
+                                List.of(
+                                        new StoredQuery.Source(
+                                                20_000,
+                                                "public",
+                                                "t",
+                                                List.of(
+                                                        new StoredQuery.SourceColumn(1, "a", true),
+                                                        new StoredQuery.SourceColumn(
+                                                                3, "c", false)))),
+                                List.of()),
                         ViewDescriptor.CheckOption.LOCAL,
                         true);
         CommentTarget target = new CommentTarget(CommentTarget.RELATION, 20_004, 1);
@@ -191,7 +205,13 @@ final class DescriptorCodecTest {
         TableDescriptor table =
                 table(List.of())
                         .change()
-                        .query(new MaterializedQuery("SELECT 1 AS a", List.of("public"), true))
+                        .query(
+                                new MaterializedQuery(
+                                        new StoredQuery(
+                                                UnboundText.mark("SELECT 1 AS a"),
+                                                List.of(),
+                                                List.of("public")),
+                                        true))
                         .build();
         assertThat(DescriptorCodec.readTable(DescriptorCodec.write(table))).isEqualTo(table);
     }

@@ -108,7 +108,7 @@ public sealed interface ObjectStatement extends Statement {
     sealed interface AttributeAction {
         record Add(TableExpression.ColumnType attribute) implements AttributeAction {}
 
-        record Drop(boolean ifExists, Name attribute) implements AttributeAction {}
+        record Drop(boolean ifExists, Name attribute, boolean cascade) implements AttributeAction {}
 
         record AlterType(Name attribute, TypeName type) implements AttributeAction {}
 

@@ -1,10 +1,13 @@
 package io.quorate.sql.parse.ast;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An element of FROM.
 public sealed interface TableExpression extends Node {
+    @Nullable TableAlias alias();
+
     /// `[ONLY] schema.table [AS alias] [TABLESAMPLE …]`; a common table looks the same.
     record TableReference(
             QualifiedName name,
@@ -30,6 +33,33 @@ public sealed interface TableExpression extends Node {
             implements TableExpression {
         public FunctionTable {
             functions = List.copyOf(functions);
+        }
+
+        /// The functions that are called: `unnest(a, b)` is `ROWS FROM (unnest(a), unnest(b))`.
+        public List<TableFunction> calls() {
+            if (functions.size() > 1
+                    || !(functions.getFirst().call() instanceof Expression.FunctionCall call)
+                    || !call.name().last().equals("unnest")
+                    || call.arguments().size() < 2) {
+                return functions;
+            }
+            List<TableFunction> each = new ArrayList<>();
+            for (Expression.Argument argument : call.arguments()) {
+                Expression unnest =
+                        new Expression.FunctionCall(
+                                call.name(),
+                                List.of(Expression.Argument.positional(argument.value())),
+                                false,
+                                false,
+                                List.of(),
+                                List.of(),
+                                null,
+                                null,
+                                call.syntax(),
+                                call.position());
+                each.add(new TableFunction(unnest, List.of(), functions.getFirst().position()));
+            }
+            return each;
         }
     }
 

@@ -20,7 +20,13 @@ public final class Trees {
     /// @param <T> the kind of the root, which must not be replaced by one of another kind
     @SuppressWarnings("unchecked")
     public static <T extends Node> T rewrite(T root, UnaryOperator<Node> mapping) {
-        return (T) Check.present(rewriteValue(root, mapping), "a node becomes a node");
+        Node mapped = mapping.apply(root);
+        return (T) (mapped != root ? mapped : mapChildren(root, child -> rewrite(child, mapping)));
+    }
+
+    /// The node with each direct child replaced; the same object if no child changes.
+    public static Node mapChildren(Node node, UnaryOperator<Node> mapping) {
+        return node instanceof Record part ? (Node) rebuild(part, mapping) : node;
     }
 
     /// Every node, each before those inside it.
@@ -35,20 +41,17 @@ public final class Trees {
 
     private static @Nullable Object rewriteValue(
             @Nullable Object value, UnaryOperator<Node> mapping) {
-        if (value instanceof Node node) {
-            Node mapped = mapping.apply(node);
-            if (mapped != node) {
-                return mapped;
-            }
-        }
         return switch (value) {
             case null -> null;
+            case Node node -> mapping.apply(node);
             case List<?> list -> {
                 List<Object> rebuilt = new ArrayList<>();
-                list.forEach(each ->
-                        rebuilt.add(
-                                Check.present(rewriteValue(each, mapping), "lists hold no nulls")));
-                yield rebuilt;
+                boolean changed = false;
+                for (Object each : list) {
+                    rebuilt.add(Check.present(rewriteValue(each, mapping), "lists hold no nulls"));
+                    changed |= rebuilt.getLast() != each;
+                }
+                yield changed ? rebuilt : list;
             }
             case Record part when part.getClass().getPackage() == Node.class.getPackage() ->
                     rebuild(part, mapping);

@@ -135,4 +135,7 @@ public sealed interface UtilityStatement extends Statement {
     record Do(@Nullable Name language, String code, int position) implements UtilityStatement {}
 
     record Call(Expression.FunctionCall call, int position) implements UtilityStatement {}
+
+    /// `ADMIN UPGRADE CATALOG`.
+    record UpgradeCatalog(int position) implements UtilityStatement {}
 }

@@ -2,6 +2,7 @@ package io.quorate.sql.parse.print;
 
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TypeName;
 
@@ -32,5 +33,25 @@ public final class AstPrinter {
 
     public static String type(TypeName type) {
         return TypePrinter.print(type);
+    }
+
+    /// An expression or query laid out as the `pg_get_…` functions do.
+    ///
+    /// @param pretty without redundant parentheses
+    public static String definition(Node definition, boolean pretty) {
+        Printer printer = new Printer(true, pretty);
+        if (definition instanceof Query query) {
+            printer.queries.print(query);
+        } else {
+            printer.bare((Expression) definition);
+        }
+        return printer.text();
+    }
+
+    /// As [#definition], where `VALUE` is a keyword.
+    public static String domainDefinition(Expression definition, boolean pretty) {
+        Printer printer = new Printer(true, pretty);
+        printer.inDomain = true;
+        return printer.bare(definition).text();
     }
 }

@@ -37,10 +37,17 @@ final class ExpressionPrinter {
                 String text = number.text();
                 out.add(text.startsWith("-") ? "(" + text + ")" : text);
             }
-            case Expression.StringLiteral string -> out.add(Identifiers.literal(string.value()));
+            case Expression.StringLiteral string ->
+                    out.add(
+                            out.laidOut
+                                    ? "'" + string.value().replace("'", "''") + "'"
+                                    : Identifiers.literal(string.value()));
             case Expression.BitStringLiteral bits ->
                     out.add(bits.hexadecimal() ? "X" : "B").add(Identifiers.literal(bits.digits()));
             case Expression.Parameter parameter -> out.add("$" + parameter.number());
+            case Expression.ColumnReference column
+                    when out.inDomain && column.last().equals("value") ->
+                    out.add("VALUE");
             case Expression.ColumnReference column -> out.names(column.parts());
             case Expression.Star star -> {
                 if (!star.qualifier().isEmpty()) {
@@ -78,15 +85,56 @@ final class ExpressionPrinter {
             operators.add(binary);
             first = binary.left();
         }
-        out.add("(".repeat(operators.size())).expression(first);
+        long bracketed = 1 + operators.stream().filter(this::bracketsLeftOperator).count();
+        out.add("(".repeat((int) bracketed)).expression(first);
         for (Expression.BinaryOperator binary : operators.reversed()) {
-            out.add(" ").add(operator(binary.operator())).add(" ");
-            out.expression(binary.right()).add(")");
+            out.add(bracketsLeftOperator(binary) ? ") " : " ")
+                    .add(operator(binary.operator()))
+                    .add(" ");
+            if (precedence(binary) > 0 && precedence(binary.right()) > precedence(binary)) {
+                out.bare(binary.right());
+            } else {
+                out.expression(binary.right());
+            }
         }
+        out.add(")");
+    }
+
+    private boolean bracketsLeftOperator(Expression.BinaryOperator binary) {
+        return binary.left() instanceof Expression.BinaryOperator
+                && !(out.pretty
+                        && precedence(binary) > 0
+                        && precedence(binary.left()) >= precedence(binary));
+    }
+
+    /// Among arithmetic operators; 0 for anything else.
+    private static int precedence(Expression expression) {
+        return !(expression instanceof Expression.BinaryOperator binary)
+                ? 0
+                : switch (operator(binary.operator())) {
+                    case "+", "-" -> 1;
+                    case "*", "/", "%" -> 2;
+                    default -> 0;
+                };
+    }
+
+    /// Whether it is printed in parentheses that only its surroundings may need.
+    static boolean isOperator(Expression expression) {
+        return expression instanceof Expression.BinaryOperator
+                || expression instanceof Expression.UnaryOperator
+                || (expression instanceof Condition
+                        && !(expression instanceof Condition.Exists
+                                || expression instanceof Condition.InQuery));
     }
 
     private void cast(Expression.Cast cast) {
-        if (cast.operand() instanceof Expression.StringLiteral) {
+        boolean isDelimited =
+                cast.operand() instanceof Expression.NullLiteral
+                        || cast.operand() instanceof Compound.Row
+                        || cast.operand() instanceof Compound.ArrayConstructor;
+        if (cast.operand() instanceof Expression.StringLiteral
+                || out.pretty
+                || (out.laidOut && isDelimited)) {
             out.expression(cast.operand());
         } else {
             out.add("(").expression(cast.operand()).add(")");
@@ -170,14 +218,22 @@ final class ExpressionPrinter {
         if (argument.name() != null) {
             out.name(argument.name()).add(" => ");
         }
-        out.expression(argument.value());
+        out.bare(argument.value());
     }
 
     private void special(FunctionCall call) {
         List<Expression> arguments = call.arguments().stream().map(Argument::value).toList();
         Expression first = arguments.getFirst();
         switch (call.name().last()) {
-            case "extract" -> words("EXTRACT(", arguments, " FROM ");
+            case "extract" -> {
+                if (out.laidOut
+                        && first instanceof Expression.StringLiteral field
+                        && field.value().matches("[a-z_]+")) {
+                    words("EXTRACT(" + field.value() + " FROM ", arguments.subList(1, 2));
+                } else {
+                    words("EXTRACT(", arguments, " FROM ");
+                }
+            }
             case "position" -> words("POSITION(", List.of(arguments.getLast(), first), " IN ");
             case "substring" -> words("SUBSTRING(", arguments, " FROM ", " FOR ");
             case "overlay" -> words("OVERLAY(", arguments, " PLACING ", " FROM ", " FOR ");
@@ -227,7 +283,13 @@ final class ExpressionPrinter {
         switch (condition) {
             case Condition.And and -> chain(and.operands(), " AND ");
             case Condition.Or or -> chain(or.operands(), " OR ");
-            case Condition.Not not -> out.add("NOT ").expression(not.operand());
+            case Condition.Not not -> {
+                out.add("NOT ");
+                logicalOperand(
+                        not.operand(),
+                        not.operand() instanceof Condition.And
+                                || not.operand() instanceof Condition.Or);
+            }
             case Condition.IsNull is -> is(is.operand(), is.negated(), "NULL");
             case Condition.IsTruth is -> is(is.operand(), is.negated(), is.truth().name());
             case Condition.IsDocument is -> is(is.operand(), is.negated(), "DOCUMENT");
@@ -273,7 +335,18 @@ final class ExpressionPrinter {
 
     private void chain(List<Expression> operands, String word) {
         for (int i = 0; i < operands.size(); i++) {
-            out.add(i == 0 ? "" : word).expression(operands.get(i));
+            out.add(i == 0 ? "" : word);
+            logicalOperand(
+                    operands.get(i),
+                    operands.get(i) instanceof Condition.Or && word.equals(" AND "));
+        }
+    }
+
+    private void logicalOperand(Expression operand, boolean bindsLess) {
+        if (bindsLess || operand instanceof Condition.QuantifiedArray) {
+            out.expression(operand);
+        } else {
+            out.bare(operand);
         }
     }
 
@@ -324,13 +397,19 @@ final class ExpressionPrinter {
     }
 
     private void branches(Compound.Case branches) {
-        out.add("CASE");
+        out.line(0).add("CASE");
         if (branches.operand() != null) {
             out.add(" ").expression(branches.operand());
         }
-        for (Compound.When branch : branches.branches()) {
-            out.clause("WHEN", branch.condition()).clause("THEN", branch.result());
-        }
-        out.clause("ELSE", branches.otherwise()).add(" END");
+        out.indented(
+                4,
+                () -> {
+                    for (Compound.When branch : branches.branches()) {
+                        out.clauseLine(-1, "WHEN", branch.condition())
+                                .clause("THEN", branch.result());
+                    }
+                    out.clauseLine(-1, "ELSE", branches.otherwise());
+                });
+        out.line(0).add(out.laidOut ? "END" : " END");
     }
 }

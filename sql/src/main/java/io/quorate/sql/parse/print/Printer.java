@@ -13,7 +13,22 @@ final class Printer {
     final DataPrinter data;
     private final StringBuilder text = new StringBuilder();
 
+    /// Whether clauses get lines of their own, as in PostgreSQL's definitions.
+    final boolean laidOut;
+
+    /// Whether redundant parentheses are left out.
+    final boolean pretty;
+
+    boolean inDomain;
+    private int indent;
+
     Printer() {
+        this(false, false);
+    }
+
+    Printer(boolean laidOut, boolean pretty) {
+        this.laidOut = laidOut;
+        this.pretty = pretty;
         expressions = new ExpressionPrinter(this);
         queries = new QueryPrinter(this);
         data = new DataPrinter(this);
@@ -43,7 +58,7 @@ final class Printer {
 
     /// ` keyword expression`, or nothing.
     Printer clause(String keyword, @Nullable Expression expression) {
-        return expression == null ? this : add(" ").add(keyword).add(" ").expression(expression);
+        return expression == null ? this : add(" ").add(keyword).add(" ").bare(expression);
     }
 
     <T> Printer list(List<T> elements, Consumer<T> print) {
@@ -59,7 +74,7 @@ final class Printer {
     }
 
     Printer expressions(List<? extends Expression> list) {
-        return list(list, this::expression);
+        return list(list, this::bare);
     }
 
     /// `(a, b)`.
@@ -70,5 +85,40 @@ final class Printer {
     /// ` (a, b)`, or nothing.
     Printer optionalNames(List<Name> names) {
         return names.isEmpty() ? this : add(" ").bracketedNames(names);
+    }
+
+    /// An expression in a place where it needs no parentheses around it.
+    Printer bare(Expression expression) {
+        int start = text.length();
+        expression(expression);
+        if (pretty && ExpressionPrinter.isOperator(expression)) {
+            text.deleteCharAt(start).setLength(text.length() - 1);
+        }
+        return this;
+    }
+
+    /// Where text is laid out, begins a line `offset` columns from the current indentation.
+    Printer line(int offset) {
+        if (!laidOut) {
+            return this;
+        }
+        while (!text.isEmpty() && text.charAt(text.length() - 1) == ' ') {
+            text.setLength(text.length() - 1);
+        }
+        if (text.isEmpty() || text.charAt(text.length() - 1) != '\n') {
+            add("\n");
+        }
+        return add(" ".repeat(Math.max(0, indent + offset)));
+    }
+
+    /// As [#clause], on a line of its own.
+    Printer clauseLine(int offset, String keyword, @Nullable Expression expression) {
+        return expression == null ? this : line(offset).clause(keyword, expression);
+    }
+
+    void indented(int by, Runnable print) {
+        indent += by;
+        print.run();
+        indent -= by;
     }
 }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Queries with all their clauses.
 final class QueryPrinter {
+    /// How far a subquery is indented. The keywords of clauses hang to the left of that column.
+    private static final int INDENT = 8;
+
     private final Printer out;
 
     QueryPrinter(Printer out) {
@@ -27,18 +30,22 @@ final class QueryPrinter {
     }
 
     void print(Query query) {
+        out.indented(INDENT, () -> clauses(query));
+    }
+
+    private void clauses(Query query) {
         if (query.with() != null) {
             with(query.with());
         }
         body(query.body());
         if (!query.orderBy().isEmpty()) {
-            out.add(" ORDER BY ").list(query.orderBy(), this::sortItem);
+            out.line(-7).add(" ORDER BY ").list(query.orderBy(), this::sortItem);
         }
-        out.clause("OFFSET", query.offset());
+        out.clauseLine(-8, "OFFSET", query.offset());
         if (query.limit() != null && query.withTies()) {
             out.add(" FETCH FIRST (").expression(query.limit()).add(") ROWS WITH TIES");
         } else {
-            out.clause("LIMIT", query.limit());
+            out.clauseLine(-8, "LIMIT", query.limit());
         }
         query.locking().forEach(this::locking);
     }
@@ -50,8 +57,8 @@ final class QueryPrinter {
     }
 
     void with(With with) {
-        out.add(with.recursive() ? "WITH RECURSIVE " : "WITH ");
-        out.list(with.tables(), this::commonTable).add(" ");
+        out.add(out.laidOut ? " " : "").add(with.recursive() ? "WITH RECURSIVE " : "WITH ");
+        out.list(with.tables(), this::commonTable).add(" ").line(-INDENT);
     }
 
     void sortItem(SortItem item) {
@@ -101,7 +108,10 @@ final class QueryPrinter {
         out.list(
                 items,
                 item -> {
-                    out.expression(item.expression());
+                    if (item != items.getFirst()) {
+                        out.line(-4);
+                    }
+                    out.bare(item.expression());
                     if (item.alias() != null) {
                         out.add(" AS ").name(item.alias().text());
                     }
@@ -110,7 +120,22 @@ final class QueryPrinter {
 
     void from(String keyword, List<TableExpression> elements) {
         if (!elements.isEmpty()) {
-            out.add(" ").add(keyword).add(" ").list(elements, this::table);
+            out.line(-6)
+                    .add(" ")
+                    .add(keyword)
+                    .add(" ")
+                    .list(
+                            elements,
+                            element -> {
+                                if (element != elements.getFirst()) {
+                                    out.line(-4);
+                                }
+                                if (out.laidOut && !out.pretty) {
+                                    operand(element);
+                                } else {
+                                    table(element);
+                                }
+                            });
         }
     }
 
@@ -143,10 +168,23 @@ final class QueryPrinter {
     private void body(Query.Body body) {
         switch (body) {
             case Query.Select select -> select(select);
-            case Query.Values values -> out.add("VALUES ").expressions(values.rows());
+            case Query.Values values ->
+                    out.add(out.laidOut ? " VALUES " : "VALUES ").expressions(values.rows());
             case Query.SetOperation operation -> {
-                side(operation.left());
-                out.add(" ").add(operation.kind().name()).add(operation.all() ? " ALL " : " ");
+                if (out.laidOut
+                        && operation.left().isPlain()
+                        && operation.left().body() instanceof Query.SetOperation left
+                        && left.kind() == operation.kind()
+                        && left.all() == operation.all()) {
+                    body(left);
+                } else {
+                    side(operation.left());
+                }
+                out.add(" ")
+                        .line(-INDENT)
+                        .add(operation.kind().name())
+                        .add(operation.all() ? " ALL " : " ")
+                        .line(-INDENT);
                 side(operation.right());
             }
         }
@@ -154,14 +192,14 @@ final class QueryPrinter {
 
     private void side(Query query) {
         if (query.isPlain() && !(query.body() instanceof Query.SetOperation)) {
-            print(query);
+            clauses(query);
         } else {
             bracketed(query);
         }
     }
 
     private void select(Query.Select select) {
-        out.add("SELECT");
+        out.add(out.laidOut ? " SELECT" : "SELECT");
         if (select.distinct() != null) {
             out.add(" DISTINCT");
             if (!select.distinct().on().isEmpty()) {
@@ -182,14 +220,15 @@ final class QueryPrinter {
             out.add("TABLE ").names(select.into().table().parts());
         }
         from("FROM", select.from());
-        out.clause("WHERE", select.where());
+        out.clauseLine(-7, "WHERE", select.where());
         if (select.groupBy() != null) {
-            out.add(" GROUP BY ").add(select.groupBy().distinct() ? "DISTINCT " : "");
+            out.line(-7).add(" GROUP BY ").add(select.groupBy().distinct() ? "DISTINCT " : "");
             out.list(select.groupBy().elements(), this::groupingElement);
         }
-        out.clause("HAVING", select.having());
+        out.clauseLine(-8, "HAVING", select.having());
         if (!select.windows().isEmpty()) {
-            out.add(" WINDOW ")
+            out.line(-7)
+                    .add(" WINDOW ")
                     .list(
                             select.windows(),
                             definition -> {
@@ -295,11 +334,23 @@ final class QueryPrinter {
         if (join.alias() != null) {
             out.add("(");
         }
-        operand(join.left());
-        out.add(join.natural() ? " NATURAL " : " ");
-        out.add(join.kind().name()).add(" JOIN ");
+        if (out.pretty) {
+            table(join.left());
+        } else {
+            operand(join.left());
+        }
+        out.line(-4).add(join.natural() ? " NATURAL " : " ");
+        out.add(
+                        out.laidOut && join.kind() == TableExpression.JoinKind.INNER
+                                ? ""
+                                : join.kind().name() + " ")
+                .add("JOIN ");
         operand(join.right());
-        out.clause("ON", join.condition());
+        if (out.laidOut && !out.pretty && join.condition() != null) {
+            out.add(" ON (").expression(join.condition()).add(")");
+        } else {
+            out.clause("ON", join.condition());
+        }
         if (!join.using().isEmpty()) {
             out.add(" USING ").bracketedNames(join.using());
             Name alias = join.usingAlias();
@@ -324,7 +375,12 @@ final class QueryPrinter {
     }
 
     private void alias(@Nullable TableAlias alias) {
-        if (alias != null) {
+        if (alias != null && out.laidOut) {
+            out.add(" ").name(alias.name().text());
+            if (!alias.columns().isEmpty()) {
+                out.bracketedNames(alias.columns());
+            }
+        } else if (alias != null) {
             out.add(" AS ").name(alias.name().text()).optionalNames(alias.columns());
         }
     }
@@ -337,7 +393,9 @@ final class QueryPrinter {
             case NOT_MATERIALIZED -> out.add("NOT MATERIALIZED ");
         }
         out.add("(");
+        out.line(0);
         statement(table.statement());
+        out.line(0);
         out.add(")");
         With.Search search = table.search();
         if (search != null) {

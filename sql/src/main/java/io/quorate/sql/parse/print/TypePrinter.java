@@ -48,6 +48,10 @@ final class TypePrinter {
     private static @Nullable String spelling(TypeName type) {
         List<String> parts = type.name().parts();
         if (type.modifiers().isEmpty() && List.of("bpchar", "bit").contains(parts.getLast())) {
+            // Their SQL spellings imply a length of 1.
+            return null;
+        }
+        if (type.modifiers().isEmpty() && List.of("bpchar", "bit").contains(parts.getLast())) {
             // SQL's spelling would mean a length of 1.
             return null;
         }

@@ -41,12 +41,20 @@ class UpgradeTest {
             enforcesConstraints(second);
             writes(second);
             alters(first);
+            definitionsAreBound(second);
+            repairsBrokenDefinitions(first);
             beforeRestart = reads(first);
         }
         try (LocalCluster cluster = start(data);
                 Connection third = connect(cluster, 2)) {
             assertThat(reads(third)).containsExactlyElementsOf(beforeRestart);
             enforcesConstraints(third);
+            for (String table :
+                    query(
+                            third,
+                            "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid >= 16384")) {
+                execute(third, "ADMIN CHECK TABLE " + table);
+            }
         }
     }
 
@@ -72,7 +80,7 @@ class UpgradeTest {
                                 connection,
                                 "INSERT INTO customer (name) VALUES ('Di') RETURNING id > 3, mood, since, due, shout, level"))
                 .containsExactly("t|calm|2024-01-01 00:00:00+00|2024-01-02|DI|3");
-        execute(connection, "SET search_path = shop, public");
+
         assertThat(
                         query(
                                 connection,
@@ -96,7 +104,6 @@ class UpgradeTest {
     private static void alters(Connection connection) throws SQLException {
         execute(
                 connection,
-                "ALTER TYPE light RENAME VALUE 'bright' TO 'on'",
                 "ALTER TABLE customer ADD score int DEFAULT 7",
                 "ALTER TABLE every_type ALTER i2 TYPE bigint",
                 "CREATE INDEX ON shop.orders (price)",
@@ -105,6 +112,59 @@ class UpgradeTest {
         assertThat(query(connection, "SELECT sum(score) FROM customer")).containsExactly("21");
         assertThat(query(connection, "SELECT id FROM shop.orders WHERE price = 0"))
                 .containsExactly("20");
+    }
+
+    private static void definitionsAreBound(Connection connection) throws SQLException {
+        assertThat(
+                        query(
+                                connection,
+                                "SELECT id FROM booking WHERE at = '2024-01-01 02:00' AND at >= '2024-01-01'"))
+                .as("the row that the old index lacked")
+                .containsExactly("2");
+        execute(
+                connection,
+                "INSERT INTO diary VALUES ('sad', 'rain')",
+                "BEGIN",
+                "SET LOCAL TimeZone = 'Asia/Tokyo'",
+                "SET LOCAL DateStyle = 'ISO, DMY'",
+                "ALTER TYPE mood RENAME VALUE 'calm' TO 'quiet'",
+                "ALTER TYPE mood RENAME VALUE 'happy' TO 'glad'",
+                "ALTER TABLE customer RENAME name TO title",
+                "ALTER TABLE customer RENAME TO client",
+                "ALTER SCHEMA shop RENAME TO store",
+                "REFRESH MATERIALIZED VIEW moods");
+        assertThat(
+                        query(
+                                connection,
+                                "INSERT INTO client (title) VALUES ('Ed') RETURNING mood, since, due"))
+                .containsExactly("quiet|2024-01-01 09:00:00+09|2024-01-02");
+        assertThat(query(connection, "SELECT who, mood FROM best, happy"))
+                .containsExactly("Ann|glad");
+        fails(connection, "2BP01", "DROP SEQUENCE store.invoice_no");
+        execute(connection, "ROLLBACK");
+    }
+
+    /// The view and the default name an enum label that was renamed before the upgrade.
+    private static void repairsBrokenDefinitions(Connection connection) throws SQLException {
+        fails(connection, "22P02", "SELECT * FROM lit");
+        fails(connection, "22P02", "INSERT INTO lamp VALUES (2)");
+        assertThat(
+                        query(connection, "SELECT definition FROM pg_views WHERE viewname = 'lit'")
+                                .getFirst())
+                .contains("state = 'on'");
+        assertThat(
+                        query(
+                                connection,
+                                "SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'lamp'::regclass"))
+                .containsExactly("'on'");
+        execute(
+                connection,
+                "ALTER TABLE lamp ADD watts int",
+                "ALTER TYPE light RENAME VALUE 'bright' TO 'on'",
+                "ADMIN UPGRADE CATALOG",
+                "ALTER TYPE light RENAME VALUE 'on' TO 'shining'",
+                "INSERT INTO lamp VALUES (2)");
+        assertThat(query(connection, "SELECT * FROM lit ORDER BY 1")).containsExactly("1", "2");
     }
 
     /// Each query of `reads.sql`, followed by its rows.

@@ -1,0 +1,196 @@
+package io.quorate.sql.bind;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.function.Functions;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.stored.BoundSqlWriter;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.stored.Normalizer;
+import io.quorate.sql.stored.Resolution;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Converts definitions to their stored form and back, under one session's schema, search path and
+/// formats.
+public final class DefinitionBinder {
+    private final Functions functions;
+    private final BindContext context;
+
+    private final boolean keepsRelativeTimes;
+
+    DefinitionBinder(Functions functions, BindContext context) {
+        this(functions, context, false);
+    }
+
+    private DefinitionBinder(Functions functions, BindContext context, boolean keepsRelativeTimes) {
+        this.keepsRelativeTimes = keepsRelativeTimes;
+        this.functions = functions;
+        this.context = context;
+    }
+
+    public record BoundView(StoredQuery query, List<OutputColumn> columns) {}
+
+    private record Resolved<T>(T tree, Resolution resolution) {}
+
+    /// For text from older releases, which read `'now'` and `'today'` anew in each statement: such literals in
+    /// defaults, checks and views become casts from text instead of the time of the upgrade.
+    public DefinitionBinder keepingRelativeTimes() {
+        return new DefinitionBinder(functions, context, true);
+    }
+
+    /// The default of a column or domain. Its constants do not take the type's modifier, which a later ALTER
+    /// may widen; an interval's modifier decides how its text is read.
+    public String defaultValue(Expression expression, String name, SqlType type) {
+        ColumnDescriptor column =
+                new ColumnDescriptor(
+                        1, name, type, false, null, ColumnDescriptor.Identity.NONE, null);
+        new TableExpressions(binding(null)).defaultOf(expression, column);
+        ColumnDescriptor unmodified =
+                type.kind() == TypeKind.INTERVAL ? column : column.withType(type.withTypmod(-1));
+        return store(
+                expression,
+                (binding, tree) -> new TableExpressions(binding).defaultOf(tree, unmodified));
+    }
+
+    /// The default or the generation expression of a column, hidden or not.
+    public String column(Expression expression, ColumnDescriptor column, TableDescriptor table) {
+        return column.isGenerated()
+                ? new DefinitionBinder(functions, context)
+                        .store(
+                                expression,
+                                (binding, tree) ->
+                                        new TableExpressions(binding)
+                                                .generated(tree, column, table))
+                : defaultValue(expression, column.name(), column.type());
+    }
+
+    public String check(Expression condition, TableDescriptor table) {
+        return store(
+                condition, (binding, tree) -> new TableExpressions(binding).check(tree, table));
+    }
+
+    /// An index expression, an index predicate or a partition key.
+    public String key(Expression expression, boolean isPredicate, TableDescriptor table) {
+        return new DefinitionBinder(functions, context)
+                .store(
+                        expression,
+                        (binding, tree) ->
+                                new TableExpressions(binding).ofIndex(tree, isPredicate, table));
+    }
+
+    public String domainCheck(Expression condition, SqlType type) {
+        return store(condition, (binding, tree) -> new Domains(binding).condition(tree, type));
+    }
+
+    public BoundView view(Query query) {
+        if (Binder.changesData(query)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "views must not contain data-modifying statements in WITH");
+        }
+        Resolved<Query> resolved =
+                normalized(
+                        query,
+                        DefinitionBinder::bind,
+                        tree -> (Query) Parser.parseStatement(AstPrinter.query((Query) tree)));
+        StoredQuery stored = BoundSqlWriter.query(resolved.tree(), resolved.resolution());
+        return new BoundView(stored, query(stored).columns());
+    }
+
+    /// A stored query, ready for the planner.
+    public BoundStatement query(StoredQuery stored) {
+        return Binder.query(
+                binding(null).ofStored(stored), (Query) Parser.parseStatement(stored.sql()));
+    }
+
+    /// A stored query as users see it.
+    ///
+    /// @param names the current names of its output columns
+    public Query deparse(StoredQuery stored, List<String> names) {
+        Query query = (Query) Parser.parseStatement(stored.sql());
+        if (!stored.isBound()) {
+            return query;
+        }
+        Resolution resolution = new Resolution();
+        bind(binding(resolution).ofStored(stored), query);
+        return deparser(resolution).query(query, stored.sources(), names);
+    }
+
+    /// A stored expression as users see it.
+    ///
+    /// @param table null for an expression of a domain
+    public Expression deparse(String stored, @Nullable TableDescriptor table) {
+        Expression expression = Parser.parseExpression(stored);
+        Resolution resolution = new Resolution();
+        if (table != null && !UnboundText.isMarked(stored)) {
+            Binding binding = binding(resolution);
+            new ExpressionBinder(binding, new TableExpressions(binding).scopeOf(table), Place.CHECK)
+                    .bind(expression);
+        }
+        return deparser(resolution).expression(expression, table == null ? "" : table.name());
+    }
+
+    /// The type of a stored expression over a table.
+    public SqlType typeOf(String stored, TableDescriptor table) {
+        return new TableExpressions(binding(null))
+                .ofIndex(Parser.parseExpression(stored), false, table)
+                .type();
+    }
+
+    private Deparser deparser(Resolution resolution) {
+        return new Deparser(context.schema(), context.searchPath(), context.format(), resolution);
+    }
+
+    private static void bind(Binding binding, Query query) {
+        new QueryBinder(binding).bind(query, Scope.empty(new Closure(), List.of()), true);
+    }
+
+    private String store(Expression expression, BiConsumer<Binding, Expression> bind) {
+        Resolved<Expression> resolved =
+                normalized(
+                        expression,
+                        bind,
+                        tree -> Parser.parseExpression(AstPrinter.expression((Expression) tree)));
+        return BoundSqlWriter.expression(resolved.tree(), resolved.resolution());
+    }
+
+    /// @param copy makes a tree in which no node occurs twice
+    private <T extends Node> Resolved<T> normalized(
+            T tree, BiConsumer<Binding, T> bind, Function<Node, T> copy) {
+        Resolved<T> resolved = resolved(tree, bind);
+        Node normal = Normalizer.normalize(tree, resolved.resolution(), keepsRelativeTimes);
+        return normal == tree ? resolved : resolved(copy.apply(normal), bind);
+    }
+
+    private <T> Resolved<T> resolved(T tree, BiConsumer<Binding, T> bind) {
+        Resolution resolution = new Resolution();
+        Binding binding = binding(resolution);
+        bind.accept(binding, tree);
+        if (!binding.parameters().finished().isEmpty()) {
+            throw new QuorateException(ErrorCode.UNDEFINED_PARAMETER, "there is no parameter $1");
+        }
+        return new Resolved<>(tree, resolution);
+    }
+
+    private Binding binding(@Nullable Resolution resolution) {
+        Binding binding =
+                new Binding(functions, context, new ParameterTypes(List.of()), OpenLiterals.none());
+        binding.recordIn(resolution);
+        return binding;
+    }
+}

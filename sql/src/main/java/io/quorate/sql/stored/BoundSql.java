@@ -1,0 +1,248 @@
+package io.quorate.sql.stored;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Expression.FunctionCall;
+import io.quorate.sql.parse.ast.Expression.NumberLiteral;
+import io.quorate.sql.parse.ast.Expression.StringLiteral;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueEncoding;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The syntax of bound SQL: names and calls in a reserved schema, listed in `docs/storage-format.md`.
+public final class BoundSql {
+    static final String SCHEMA = "pg_bound";
+    private static final Pattern ID = Pattern.compile("\\d{1,9}");
+    private static final Pattern FIELD = Pattern.compile(SCHEMA + ":(\\d{1,9}):(\\d{1,9})");
+
+    private BoundSql() {}
+
+    /// A call in the reserved schema.
+    public sealed interface Form {}
+
+    /// A typed constant.
+    ///
+    /// @param data a string itself; for other types the row encoding in hexadecimal
+    public record Value(int typeOid, int typmod, String data) implements Form {
+        static Value of(SqlType type, Object value) {
+            if (type.kind().isString()) {
+                return new Value(type.oid(), type.typmod(), (String) value);
+            }
+            ByteWriter out = new ByteWriter();
+            ValueEncoding.encode(type, value, out);
+            return new Value(
+                    type.oid(),
+                    type.typmod(),
+                    HexFormat.of().formatHex(out.toSlice().toByteArray()));
+        }
+
+        public Expr.Constant decode(Schema schema) {
+            SqlType type = type(typeOid, schema).withTypmod(typmod);
+            return new Expr.Constant(
+                    type.kind().isString()
+                            ? data
+                            : ValueEncoding.decode(
+                                    type, ByteSlice.wrap(HexFormat.of().parseHex(data))),
+                    type);
+        }
+    }
+
+    /// A `ROW(…)` that becomes a value of a composite type.
+    ///
+    /// @param fields by attribute number
+    public record CompositeRow(int typeOid, Map<Integer, Expression> fields) implements Form {
+        /// With one element for each attribute that the type has now.
+        public Compound.Row row(Schema schema) {
+            List<Expression> elements = new ArrayList<>();
+            for (SqlType.Field field : type(typeOid, schema).fields()) {
+                elements.add(fields.getOrDefault(field.number(), new Expression.NullLiteral(0)));
+            }
+            return new Compound.Row(elements, true, 0);
+        }
+    }
+
+    /// The whole row of the table that the expression belongs to.
+    public record OwnRow() implements Form {}
+
+    /// A function in FROM whose result columns are those of an entry of the range table.
+    public record Expansion(int source, Expression call) implements Form {}
+
+    /// A value of a partition bound, of the type of `key`, as [Partitioning#conditionOf] writes it.
+    public record PartitionValue(String text, Expression key) implements Form {}
+
+    /// An attribute of a composite type, or a column of a table's row type.
+    public record FieldId(int typeOid, int number) {
+        /// Null for an ordinary field name.
+        public static @Nullable FieldId parse(String name) {
+            Matcher matcher = FIELD.matcher(name);
+            return matcher.matches()
+                    ? new FieldId(
+                            Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)))
+                    : null;
+        }
+
+        String text() {
+            return SCHEMA + ":" + typeOid + ":" + number;
+        }
+
+        public String currentName(Schema schema) {
+            SqlType type = type(typeOid, schema);
+            for (SqlType.Field field : type.fields()) {
+                if (field.number() == number) {
+                    return field.name();
+                }
+            }
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "attribute " + number + " of type " + type.format() + " has been dropped");
+        }
+    }
+
+    /// Null for ordinary SQL. Throws 3F000 for such a call in a client's statement: every form begins with a
+    /// literal, and literals know whether a client sent them.
+    public static @Nullable Form read(Node node) {
+        if (!(node instanceof FunctionCall call) || !isReserved(call.name())) {
+            return null;
+        }
+        List<Expression> arguments =
+                call.arguments().stream().map(Expression.Argument::value).toList();
+        if (arguments.isEmpty() || !isFromCatalog(arguments.getFirst())) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_SCHEMA_NAME,
+                            "schema \"" + SCHEMA + "\" does not exist")
+                    .withPosition(call.position());
+        }
+        Expression first = arguments.getFirst();
+        return switch (call.name().last()) {
+            case "constant" ->
+                    new Value(
+                            integer(first),
+                            integer(arguments.get(1)),
+                            ((StringLiteral) arguments.get(2)).value());
+            case "composite" -> {
+                Map<Integer, Expression> fields = new TreeMap<>();
+                for (int i = 1; i < arguments.size(); i += 2) {
+                    fields.put(integer(arguments.get(i)), arguments.get(i + 1));
+                }
+                yield new CompositeRow(integer(first), fields);
+            }
+            case "own_row" -> new OwnRow();
+            case "expand" -> new Expansion(integer(first), arguments.get(1));
+            case "partition_value" ->
+                    new PartitionValue(((StringLiteral) first).value(), arguments.get(1));
+            default -> throw new CorruptBytes("unknown form of bound SQL: " + call.name().last());
+        };
+    }
+
+    static Expression write(Form form) {
+        return switch (form) {
+            case Value value ->
+                    call(
+                            "constant",
+                            List.of(
+                                    number(value.typeOid()),
+                                    number(value.typmod()),
+                                    new StringLiteral(value.data(), 0)));
+            case CompositeRow row -> {
+                List<Expression> arguments = new ArrayList<>(List.of(number(row.typeOid())));
+                row.fields()
+                        .forEach((number, value) ->
+                                arguments.addAll(List.of(number(number), value)));
+                yield call("composite", arguments);
+            }
+            case OwnRow _ -> call("own_row", List.of(number(0)));
+            case Expansion expansion ->
+                    call("expand", List.of(number(expansion.source()), expansion.call()));
+            case PartitionValue value ->
+                    call(
+                            "partition_value",
+                            List.of(new StringLiteral(value.text(), 0), value.key()));
+        };
+    }
+
+    /// A typed constant as bound SQL.
+    public static String constant(SqlType type, Object value) {
+        return AstPrinter.expression(write(Value.of(type, value)));
+    }
+
+    /// The name for a type's oid, or for an index into the range table.
+    static QualifiedName name(long id) {
+        return new QualifiedName(List.of(SCHEMA, Long.toString(id)), 0);
+    }
+
+    /// The inverse of [#name]; -1 for an ordinary name.
+    public static int id(QualifiedName name) {
+        return isReserved(name) && ID.matcher(name.last()).matches()
+                ? Integer.parseInt(name.last())
+                : -1;
+    }
+
+    /// A built-in type, a user's type or a table's row type; 42704 if it was dropped.
+    public static SqlType type(int oid, Schema schema) {
+        SqlType type = schema.typeByOid(oid);
+        if (type != null) {
+            return type;
+        }
+        TableDescriptor table = schema.table(oid);
+        if (table == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
+        }
+        List<SqlType.Field> fields = new ArrayList<>();
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            fields.add(new SqlType.Field(column.id(), column.name(), column.type()));
+        }
+        return SqlType.compositeOf(oid, table.name(), 0, fields);
+    }
+
+    private static boolean isReserved(QualifiedName name) {
+        return name.parts().size() == 2 && name.parts().getFirst().equals(SCHEMA);
+    }
+
+    private static boolean isFromCatalog(Expression literal) {
+        return (literal instanceof NumberLiteral number && number.start() == Expression.NOT_SENT)
+                || (literal instanceof StringLiteral string
+                        && string.start() == Expression.NOT_SENT);
+    }
+
+    private static int integer(Expression literal) {
+        return Integer.parseInt(((NumberLiteral) literal).text());
+    }
+
+    private static Expression number(int value) {
+        return new NumberLiteral(Integer.toString(value), 0);
+    }
+
+    private static Expression call(String name, List<Expression> arguments) {
+        return new FunctionCall(
+                new QualifiedName(List.of(SCHEMA, name), 0),
+                arguments.stream().map(Expression.Argument::positional).toList(),
+                false,
+                false,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                FunctionCall.Syntax.CALL,
+                0);
+    }
+}

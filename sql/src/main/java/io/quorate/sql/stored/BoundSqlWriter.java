@@ -1,0 +1,151 @@
+package io.quorate.sql.stored;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.StoredQuery.Source;
+import io.quorate.sql.catalog.StoredQuery.SourceColumn;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression.FunctionTable;
+import io.quorate.sql.parse.ast.TableExpression.TableFunction;
+import io.quorate.sql.parse.ast.TableExpression.TableReference;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Turns a normalized, resolved syntax tree into bound SQL. Parts that are bound already stay as they are.
+public final class BoundSqlWriter {
+    private final Resolution resolution;
+    private final boolean inQuery;
+    private final List<Source> sources = new ArrayList<>();
+
+    private BoundSqlWriter(Resolution resolution, boolean inQuery) {
+        this.resolution = resolution;
+        this.inQuery = inQuery;
+    }
+
+    /// An expression over at most one table. That table's columns keep their bare names: they are in the
+    /// same descriptor as the expression, and RENAME COLUMN changes both together.
+    public static String expression(Expression expression, Resolution resolution) {
+        return AstPrinter.expression(
+                (Expression) new BoundSqlWriter(resolution, false).visit(expression));
+    }
+
+    public static StoredQuery query(Query query, Resolution resolution) {
+        BoundSqlWriter writer = new BoundSqlWriter(resolution, true);
+        String sql = AstPrinter.query((Query) writer.visit(query));
+        return new StoredQuery(sql, writer.sources, List.of());
+    }
+
+    private Node visit(Node node) {
+        Expr known = resolution.literals.get(node);
+        if (known == null && BoundSql.read(node) instanceof BoundSql.PartitionValue) {
+            known = resolution.values.get(node);
+        }
+        if (known instanceof Expr.Constant constant && constant.value() != null) {
+            return BoundSql.write(BoundSql.Value.of(constant.type(), constant.value()));
+        }
+        if (!inQuery && resolution.wholeRows.containsKey(node)) {
+            return BoundSql.write(new BoundSql.OwnRow());
+        }
+        Long oid = resolution.userTypes.get(node);
+        BoundSql.FieldId id = resolution.fields.get(node);
+        SqlType rowType = resolution.rowTypes.get(node);
+        Relation relation = resolution.relations.get(node);
+        return switch (node) {
+            case Expression.ColumnReference column when !inQuery ->
+                    new Expression.ColumnReference(List.of(column.last()), 0);
+            case TypeName type when oid != null ->
+                    new TypeName(BoundSql.name(oid), List.of(), type.arrayBounds(), null, false, 0);
+            case Expression.Accessor.Field field when id != null ->
+                    new Expression.Accessor.Field(id.text(), 0);
+            case Compound.Row row when rowType != null -> composite(row, rowType);
+            case Expression.FunctionCall call ->
+                    Trees.mapChildren(call, part -> isKeyword(call, part) ? part : visit(part));
+            case Query.SelectItem item -> item(item);
+            case TableReference reference when relation != null -> relation(reference, relation);
+            case FunctionTable table ->
+                    Trees.mapChildren(
+                            table,
+                            part ->
+                                    part instanceof TableFunction function
+                                            ? function(function, resolution.entryOf(table))
+                                            : part);
+            default -> Trees.mapChildren(node, this::visit);
+        };
+    }
+
+    /// Whether an argument is a word of the grammar, such as the field of EXTRACT, and not an expression.
+    static boolean isKeyword(Expression.FunctionCall call, Node argument) {
+        int index =
+                switch (call.name().last()) {
+                    case "extract" -> 0;
+                    case "normalize" -> 1;
+                    default -> -1;
+                };
+        return call.syntax() == Expression.FunctionCall.Syntax.SPECIAL
+                && index >= 0
+                && index < call.arguments().size()
+                && call.arguments().get(index) == argument;
+    }
+
+    private Expression composite(Compound.Row row, SqlType type) {
+        Map<Integer, Expression> fields = new TreeMap<>();
+        for (int i = 0; i < row.elements().size(); i++) {
+            fields.put(type.fields().get(i).number(), (Expression) visit(row.elements().get(i)));
+        }
+        return BoundSql.write(new BoundSql.CompositeRow(type.oid(), fields));
+    }
+
+    /// The name of an output may come from a type or field name that is replaced by an id.
+    private Query.SelectItem item(Query.SelectItem item) {
+        Expression bound = (Expression) visit(item.expression());
+        String name = resolution.outputNames.get(item);
+        return bound == item.expression()
+                ? item
+                : new Query.SelectItem(bound, name == null ? null : new Name(name, 0), 0);
+    }
+
+    private TableReference relation(TableReference reference, Relation relation) {
+        sources.add(
+                new Source(
+                        relation.oid(),
+                        relation.schema(),
+                        relation.name(),
+                        Sources.columns(relation, resolution.entryOf(reference)::isUsed)));
+        return new TableReference(
+                BoundSql.name(sources.size() - 1),
+                reference.only(),
+                reference.alias(),
+                reference.sample(),
+                0);
+    }
+
+    private TableFunction function(TableFunction function, RangeEntry entry) {
+        Expression call = (Expression) visit(function.call());
+        SqlType type = resolution.typeOf(function.call());
+        if (!type.fields().isEmpty()) {
+            int first = resolution.firstColumns.getOrDefault(function.call(), 0);
+            List<SourceColumn> columns = new ArrayList<>();
+            for (SqlType.Field field : type.fields()) {
+                columns.add(
+                        new SourceColumn(
+                                field.number(),
+                                field.name(),
+                                entry.isUsed(first + columns.size())));
+            }
+            sources.add(new Source(type.oid(), "", type.name(), columns));
+            call = BoundSql.write(new BoundSql.Expansion(sources.size() - 1, call));
+        }
+        return new TableFunction(call, function.columns(), 0);
+    }
+}

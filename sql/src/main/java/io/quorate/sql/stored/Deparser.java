@@ -1,0 +1,312 @@
+package io.quorate.sql.stored;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Condition;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Expression.FunctionCall;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.OperatorName;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypeNames;
+import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Turns bound SQL back into the SQL that PostgreSQL would show: current names, qualified as the reader's
+/// search path requires, constants in the reader's formats with their types, and implicit casts.
+public final class Deparser {
+    private final Schema schema;
+    private final List<String> searchPath;
+    private final SessionFormat format;
+    private final Resolution resolution;
+    private @Nullable QueryDeparser queries;
+    private String ownTable = "";
+
+    /// @param resolution of the tree to be deparsed; an expression may have an empty one, and is then shown
+    ///     without implicit casts
+    public Deparser(
+            Schema schema, List<String> searchPath, SessionFormat format, Resolution resolution) {
+        this.schema = schema;
+        this.searchPath = searchPath;
+        this.format = format;
+        this.resolution = resolution;
+    }
+
+    /// @param table the name of the table that the expression belongs to
+    public Expression expression(Expression expression, String table) {
+        ownTable = table;
+        return shown(expression);
+    }
+
+    /// @param names for the output columns
+    public Query query(Query query, List<StoredQuery.Source> sources, List<String> names) {
+        queries =
+                new QueryDeparser(
+                        this,
+                        resolution,
+                        new ColumnAliases(query, sources, resolution, schema),
+                        query);
+        return QueryDeparser.withOutputNames((Query) visit(query), names);
+    }
+
+    /// An element of an index as error messages show it.
+    public static String label(
+            ColumnDescriptor column,
+            TableDescriptor table,
+            Schema schema,
+            List<String> searchPath,
+            SessionFormat format) {
+        String sql = column.defaultSql();
+        if (!column.isHidden() || sql == null) {
+            return column.name();
+        }
+        return element(
+                new Deparser(schema, searchPath, format, new Resolution())
+                        .expression(Parser.parseExpression(sql), table.name()),
+                true);
+    }
+
+    /// An element of an index or partition key: in parentheses unless it is a column or looks like a call.
+    public static String element(Expression expression, boolean pretty) {
+        String text = AstPrinter.definition(expression, pretty);
+        return switch (expression) {
+            case FunctionCall _,
+                    Expression.ColumnReference _,
+                    Compound.Coalesce _,
+                    Compound.NullIf _,
+                    Compound.Greatest _,
+                    Compound.Least _ ->
+                    text;
+            default -> "(" + text + ")";
+        };
+    }
+
+    /// A type by a name that the search path resolves to it.
+    public static TypeName typeName(SqlType type, Schema schema, List<String> searchPath) {
+        if (Types.byOid(type.oid()) != null) {
+            // Without quotes, bit means bit(1).
+            return Parser.parseType(type.format().replaceFirst("^bit(?=$|\\[)", "\"bit\""));
+        }
+        TypeDescriptor element = schema.typeOfElements(type.oid());
+        return userType(
+                element == null ? type.oid() : element.oid(), element != null, schema, searchPath);
+    }
+
+    private static TypeName userType(
+            long oid, boolean isArray, Schema schema, List<String> searchPath) {
+        TypeDescriptor type = schema.type(oid);
+        TableDescriptor table = schema.table(oid);
+        QualifiedName name = BoundSql.name(oid);
+        if (type != null) {
+            name =
+                    name(
+                            type.schema(),
+                            type.name(),
+                            schema.findType(null, type.name(), searchPath) == type
+                                    && TypeNames.resolve(type.name(), List.of()) == null);
+        } else if (table != null) {
+            name =
+                    name(
+                            table.schema(),
+                            table.name(),
+                            schema.find(null, table.name(), searchPath) == table);
+        }
+        return new TypeName(
+                name, List.of(), isArray ? List.of(TypeName.UNBOUNDED) : List.of(), null, false, 0);
+    }
+
+    QualifiedName relationName(Relation relation, boolean isShadowed) {
+        return name(
+                relation.schema(),
+                relation.name(),
+                !isShadowed && schema.find(null, relation.name(), searchPath) == relation);
+    }
+
+    private static QualifiedName name(String schema, String name, boolean isVisible) {
+        return new QualifiedName(isVisible ? List.of(name) : List.of(schema, name), 0);
+    }
+
+    Expression shown(Expression expression) {
+        return (Expression) visit(expression);
+    }
+
+    Node visit(Node node) {
+        Node ofQuery = queries == null ? null : queries.visit(node);
+        if (ofQuery != null) {
+            return ofQuery;
+        }
+        Expr.Constant constant = constantOf(node);
+        if (constant != null) {
+            return constant(constant);
+        }
+        Expr value = resolution.values.get(node);
+        return switch (node) {
+            case FunctionCall call -> call(call);
+            case Expression.Cast cast -> cast(cast);
+            case Expression.NumberLiteral number
+                    when number.text().startsWith("-") && value instanceof Expr.Constant negative ->
+                    constant(negative);
+            case Expression.Accessor.Field field -> {
+                BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
+                yield id == null ? field : new Expression.Accessor.Field(id.currentName(schema), 0);
+            }
+            case Expression.BinaryOperator binary ->
+                    Normalizer.operator(
+                            binary.operator().symbol(),
+                            operand(binary.left(), binary, 0),
+                            operand(binary.right(), binary, 1));
+            case Condition.Like like
+                    when like.escape() == null && like.kind() != Condition.Like.Kind.SIMILAR_TO ->
+                    Normalizer.operator(
+                            (like.negated() ? "!" : "")
+                                    + (like.kind() == Condition.Like.Kind.LIKE ? "~~" : "~~*"),
+                            operand(like.operand(), like, 0),
+                            operand(like.pattern(), like, 1));
+            case Condition.Between between -> visit(Normalizer.comparisons(between));
+            case Condition.InList list
+                    when value instanceof Expr.InList bound && isScalar(bound.operand().type()) ->
+                    inList(list);
+            case Compound.Case branches
+                    when branches.otherwise() == null
+                            && value != null
+                            && isScalar(value.type()) -> {
+                Compound.Case shown = (Compound.Case) Trees.mapChildren(branches, this::visit);
+                yield new Compound.Case(
+                        shown.operand(),
+                        shown.branches(),
+                        constant(Expr.Constant.nullOf(value.type().withTypmod(-1))),
+                        0);
+            }
+            default -> Trees.mapChildren(node, this::visit);
+        };
+    }
+
+    private Expr.@Nullable Constant constantOf(Node node) {
+        return BoundSql.read(node) instanceof BoundSql.Value value
+                ? value.decode(schema)
+                : resolution.literals.get(node);
+    }
+
+    private Expression constant(Expr.Constant constant) {
+        SqlType type = constant.type();
+        Object value = constant.value();
+        if (value == null) {
+            return castTo(new Expression.NullLiteral(0), type);
+        }
+        if (value instanceof Boolean truth) {
+            return new Expression.BooleanLiteral(truth, 0);
+        }
+        String text = TypeText.encode(type, value, format);
+        boolean readsAsItsType =
+                (type.equals(SqlType.INT4) && !text.startsWith("-"))
+                        || (type.equals(SqlType.NUMERIC) && text.matches("\\d+\\.\\d+"));
+        return readsAsItsType
+                ? new Expression.NumberLiteral(text, 0)
+                : castTo(new Expression.StringLiteral(text, 0), type);
+    }
+
+    private Expression castTo(Expression operand, SqlType type) {
+        return new Expression.Cast(operand, typeName(type, schema, searchPath), 0);
+    }
+
+    private Expression cast(Expression.Cast cast) {
+        Expression operand = shown(cast.operand());
+        int oid = BoundSql.id(cast.type().name());
+        Expr value = resolution.values.get(cast);
+        Expr.Constant constant = constantOf(cast.operand());
+        if (constant != null
+                && schema.domain(oid) == null
+                && (value == null || value.type().equals(constant.type()))) {
+            return operand;
+        }
+        if (oid >= 0) {
+            return new Expression.Cast(
+                    operand, userType(oid, cast.type().isArray(), schema, searchPath), 0);
+        }
+        return value == null
+                ? new Expression.Cast(operand, cast.type(), 0)
+                : castTo(
+                        operand,
+                        cast.type().modifiers().isEmpty() && cast.type().intervalFields() == null
+                                ? value.type().withTypmod(-1)
+                                : value.type());
+    }
+
+    private Node call(FunctionCall call) {
+        return switch (BoundSql.read(call)) {
+            case BoundSql.Value value -> constant(value.decode(schema));
+            case BoundSql.CompositeRow row -> visit(row.row(schema));
+            case BoundSql.OwnRow _ -> new Expression.Star(List.of(ownTable), 0);
+            case BoundSql.Expansion expansion -> visit(expansion.call());
+            case BoundSql.PartitionValue value -> new Expression.StringLiteral(value.text(), 0);
+            case null ->
+                    Trees.mapChildren(
+                            call,
+                            part ->
+                                    part instanceof Expression.Argument argument
+                                            ? argument(call, argument)
+                                            : visit(part));
+        };
+    }
+
+    private Node argument(FunctionCall call, Expression.Argument argument) {
+        return BoundSqlWriter.isKeyword(call, argument)
+                ? argument
+                : new Expression.Argument(
+                        argument.name(),
+                        operand(argument.value(), call, call.arguments().indexOf(argument)),
+                        argument.variadic(),
+                        0);
+    }
+
+    /// An operand with the implicit cast that its operator or function applies to it.
+    private Expression operand(Expression operand, Expression parent, int index) {
+        Expr bound = resolution.values.get(parent);
+        return bound != null
+                        && index < bound.children().size()
+                        && bound.children().get(index) instanceof Expr.Cast cast
+                        && !cast.explicit()
+                        && cast.operand() == resolution.values.get(operand)
+                        && isScalar(cast.type())
+                ? castTo(shown(operand), cast.type())
+                : shown(operand);
+    }
+
+    private Expression inList(Condition.InList list) {
+        String symbol = list.negated() ? "<>" : "=";
+        Expression left = operand(list.operand(), list, 0);
+        List<Expression> values = new ArrayList<>();
+        for (Expression value : list.values()) {
+            values.add(operand(value, list, values.size() + 1));
+        }
+        return values.size() == 1
+                ? Normalizer.operator(symbol, left, values.getFirst())
+                : new Condition.QuantifiedArray(
+                        left,
+                        new OperatorName(symbol, 0),
+                        list.negated() ? Condition.Quantifier.ALL : Condition.Quantifier.ANY,
+                        new Compound.ArrayConstructor(values, 0),
+                        0);
+    }
+
+    private static boolean isScalar(SqlType type) {
+        return type.arrayOid() != 0 && !type.isArray() && type.kind() != TypeKind.RECORD;
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.sql.stored;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.type.SqlType;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The objects that a stored expression or query depends on, read from the ids in its bound form.
+/// Unbound text depends on nothing, so a broken definition from an older release blocks no
+/// statement.
+public final class Dependencies {
+    private static final Set<Integer> OBJECT_TYPES =
+            Set.of(SqlType.REGCLASS.oid(), SqlType.REGTYPE.oid(), SqlType.REGNAMESPACE.oid());
+
+    private final Schema schema;
+    private final Set<Target> targets = new LinkedHashSet<>();
+
+    /// @param oid of a relation, sequence, index, type or schema
+    /// @param column the number of a column or attribute; 0 for the object itself
+    public record Target(long oid, int column) {}
+
+    private Dependencies(Schema schema) {
+        this.schema = schema;
+    }
+
+    /// Without the columns of the expression's own table.
+    public static Set<Target> of(@Nullable String expression, Schema schema) {
+        Dependencies found = new Dependencies(schema);
+        if (expression != null && expression.contains(BoundSql.SCHEMA)) {
+            Trees.walk(Parser.parseExpression(expression), found::visit);
+        }
+        return found.targets;
+    }
+
+    public static Set<Target> of(StoredQuery query, Schema schema) {
+        Dependencies found = new Dependencies(schema);
+        for (StoredQuery.Source source : query.sources()) {
+            found.add(source.oid());
+            long owner =
+                    schema.relation(source.oid()) instanceof TablePart part
+                            ? part.table().oid()
+                            : source.oid();
+            for (StoredQuery.SourceColumn column : source.columns()) {
+                if (column.used()) {
+                    found.targets.add(new Target(owner, column.id()));
+                }
+            }
+        }
+        if (query.isBound()) {
+            Trees.walk(Parser.parseStatement(query.sql()), found::visit);
+        }
+        return found.targets;
+    }
+
+    private void visit(Node node) {
+        BoundSql.Form form = BoundSql.read(node);
+        if (form instanceof BoundSql.Value value) {
+            add(value.typeOid());
+            if (OBJECT_TYPES.contains(value.typeOid())
+                    && value.decode(schema).value() instanceof Long oid) {
+                add(oid);
+            }
+        } else if (form instanceof BoundSql.CompositeRow row) {
+            add(row.typeOid());
+        } else if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
+            add(BoundSql.id(type.name()));
+        } else if (node instanceof Expression.Accessor.Field field) {
+            BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
+            if (id != null) {
+                add(id.typeOid());
+                targets.add(new Target(id.typeOid(), id.number()));
+            }
+        }
+    }
+
+    private void add(long oid) {
+        TypeDescriptor element = schema.typeOfElements(oid);
+        targets.add(new Target(element == null ? oid : element.oid(), 0));
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.sql.stored;
+
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One named item of a FROM clause, as the binder saw it. Compared by identity.
+public final class RangeEntry {
+    private final String name;
+    private final List<Column> columns;
+    private final BitSet used = new BitSet();
+
+    /// A column of an entry.
+    ///
+    /// @param index among the entry's columns; -1 for a system column
+    public record Origin(RangeEntry entry, int index) {
+        /// Records that the query depends on the column.
+        public void use() {
+            if (index >= 0) {
+                entry.used.set(index);
+                Origin inner = entry.columns.get(index).origin();
+                if (inner != null) {
+                    inner.use();
+                }
+            }
+        }
+    }
+
+    /// @param origin null for a column that no entry has, such as one merged by FULL JOIN … USING
+    public record Column(String name, @Nullable Origin origin) {}
+
+    /// @param columns with origins only for an aliased join, whose columns are those of its inputs
+    public RangeEntry(String name, List<Column> columns) {
+        this.name = name;
+        this.columns = List.copyOf(columns);
+    }
+
+    String name() {
+        return name;
+    }
+
+    List<String> columnNames() {
+        return columns.stream().map(Column::name).toList();
+    }
+
+    boolean isUsed(int index) {
+        return used.get(index);
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorate.sql.stored;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.TableExpression.Join;
+import io.quorate.sql.parse.ast.TableExpression.TableReference;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.type.SqlType;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What the binder found the nodes of one syntax tree to mean. The binder calls the public methods; this
+/// package reads the maps, which are keyed by node identity and never iterated.
+public final class Resolution {
+    final Map<Node, Expr> values = new IdentityHashMap<>();
+    final Map<Node, Expr.Constant> literals = new IdentityHashMap<>();
+    final Set<Node> literalsOfSeveralTypes = Collections.newSetFromMap(new IdentityHashMap<>());
+    final Map<Node, SqlType> rowTypes = new IdentityHashMap<>();
+    final Map<Node, Long> userTypes = new IdentityHashMap<>();
+    final Map<Node, BoundSql.FieldId> fields = new IdentityHashMap<>();
+    final Map<Node, List<RangeEntry.Column>> columns = new IdentityHashMap<>();
+    final Map<Node, @Nullable RangeEntry> wholeRows = new IdentityHashMap<>();
+    final Map<Node, String> outputNames = new IdentityHashMap<>();
+    final Map<Node, RangeEntry> entries = new IdentityHashMap<>();
+    final Map<Node, Relation> relations = new IdentityHashMap<>();
+    final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
+    final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
+    private final Map<Expr, Expression> written = new IdentityHashMap<>();
+
+    public void bound(Expression expression, Expr value) {
+        values.put(expression, value);
+        written.putIfAbsent(value, expression);
+    }
+
+    /// An untyped literal was read as a value of some type.
+    public void typed(Expr literal, Expr.Constant value) {
+        Expression node = written.get(literal);
+        if (node != null) {
+            Expr.Constant before = literals.put(node, value);
+            if (before != null && !before.type().equals(value.type())) {
+                literalsOfSeveralTypes.add(node);
+            }
+        }
+    }
+
+    /// A row constructor became a value of a composite type.
+    public void composite(Expr.Row row, SqlType type) {
+        if (written.get(row) instanceof Compound.Row node) {
+            rowTypes.put(node, type);
+        }
+    }
+
+    public void userType(TypeName name, long oid) {
+        userTypes.put(name, oid);
+    }
+
+    public void field(Expression.Accessor.Field access, SqlType of) {
+        for (SqlType.Field field : of.fields()) {
+            if (field.name().equals(access.name())) {
+                fields.put(access, new BoundSql.FieldId(of.oid(), field.number()));
+            }
+        }
+    }
+
+    /// The column of a column reference, or the columns of a `*`.
+    public void columns(Expression reference, List<RangeEntry.Column> found) {
+        columns.put(reference, found);
+    }
+
+    /// @param entry null outside a query
+    public void wholeRow(Expression reference, @Nullable RangeEntry entry) {
+        wholeRows.put(reference, entry);
+    }
+
+    public void outputName(Query.SelectItem item, String name) {
+        outputNames.put(item, name);
+    }
+
+    public void entry(TableExpression element, RangeEntry entry) {
+        entries.put(element, entry);
+    }
+
+    public void relation(TableReference reference, Relation relation) {
+        relations.put(reference, relation);
+    }
+
+    /// The columns that a NATURAL join compares.
+    public void joinColumns(Join join, List<Name> names) {
+        joinColumns.put(join, names);
+    }
+
+    /// Where the columns of a function in FROM begin among those of its entry.
+    public void firstColumn(Expression call, int index) {
+        firstColumns.put(call, index);
+    }
+
+    RangeEntry entryOf(TableExpression element) {
+        return Check.present(entries.get(element), "every item of FROM was bound");
+    }
+
+    SqlType typeOf(Expression expression) {
+        return Check.present(values.get(expression), "the expression was bound").type();
+    }
+}
