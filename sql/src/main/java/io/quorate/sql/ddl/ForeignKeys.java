@@ -186,21 +186,26 @@ final class ForeignKeys {
                     ErrorCode.INVALID_FOREIGN_KEY,
                     "foreign key referenced-columns list must not contain duplicates");
         }
+        IndexDescriptor deferrable = null;
         for (IndexDescriptor index : table.indexes()) {
             if (index.isDistinct()
+                    && !index.isPartial()
                     && index.columnIds().size() == columnIds.size()
                     && index.columnIds().containsAll(columnIds)) {
-                if (index.deferral().isDeferrable()) {
-                    throw new QuorateException(
-                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "cannot use a deferrable "
-                                    + (index.primary() ? "primary key" : "unique constraint")
-                                    + " for referenced table \""
-                                    + table.name()
-                                    + "\"");
+                if (!index.deferral().isDeferrable()) {
+                    return index;
                 }
-                return index;
+                deferrable = index;
             }
+        }
+        if (deferrable != null) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "cannot use a deferrable "
+                            + (deferrable.primary() ? "primary key" : "unique constraint")
+                            + " for referenced table \""
+                            + table.name()
+                            + "\"");
         }
         throw new QuorateException(
                 ErrorCode.INVALID_FOREIGN_KEY,

@@ -23,13 +23,16 @@ final class Pieces implements RowTarget {
     private static final int UNDER_WAY_MAX = 8;
 
     private final SchemaManager manager;
+    private final Transaction owner;
     private final Deque<Promise<Ended>> underWay = new ArrayDeque<>();
     private @Nullable Transaction piece;
 
     /// @param failure null if it was committed
     private record Ended(@Nullable Throwable failure) {}
 
-    Pieces(SchemaManager manager) {
+    /// @param owner the transaction of the schema change
+    Pieces(SchemaManager manager, Transaction owner) {
+        this.owner = owner;
         this.manager = manager;
     }
 
@@ -56,6 +59,8 @@ final class Pieces implements RowTarget {
         while (!underWay.isEmpty()) {
             awaitFirst();
         }
+        // In its old snapshot the owner's next step would take the table for empty.
+        owner.beginStatement();
     }
 
     /// Lets go of what a load that failed has left.

@@ -347,7 +347,7 @@ public final class SchemaTransaction {
     }
 
     RowTarget newPieces() {
-        loads.add(new Pieces(manager));
+        loads.add(new Pieces(manager, transaction));
         return loads.getLast();
     }
 

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
@@ -43,6 +44,9 @@ final class UpsertOperator extends ChangeOperator {
     private final TableDescriptor table;
     private final Transaction transaction;
 
+    /// CHECK OPTION applies only to rows that are written; a partition's bound to every proposed row.
+    private final boolean checksViewLate;
+
     // Looked up by key only. What stands under the arbiter keys, this statement's writes included;
     // null where nothing does.
     private final Map<ByteSlice, @Nullable ByteSlice> known = new HashMap<>();
@@ -61,6 +65,10 @@ final class UpsertOperator extends ChangeOperator {
         this.conflict = conflict;
         this.rows = node.table().rows();
         this.table = rows.table();
+        List<PlanNode.NamedCheck> checks = node.table().viewChecks();
+        checksViewLate =
+                !checks.isEmpty()
+                        && checks.stream().allMatch(check -> check.kind() == BoundCheck.Kind.VIEW);
         this.transaction = frame.context().transaction();
     }
 
@@ -72,7 +80,11 @@ final class UpsertOperator extends ChangeOperator {
         for (@Nullable Object[] given : held) {
             Cancellation.step();
             @Nullable Object[] row = writer.own(given);
-            writer.check(row);
+            if (checksViewLate) {
+                writer.checkForTable(row);
+            } else {
+                writer.check(row);
+            }
             batch.add(proposal(writer, row));
             if (batch.size() == LOCK_BATCH_KEYS) {
                 carryOut(batch, writer);
@@ -195,6 +207,9 @@ final class UpsertOperator extends ChangeOperator {
     }
 
     private void insert(Proposal proposal, RowWriter writer) {
+        if (checksViewLate) {
+            writer.check(proposal.row());
+        }
         writer.insert(proposal.key(), proposal.row(), conflict.arbiters());
         wrote(proposal.key(), proposal.row());
         changed(proposal.row());
