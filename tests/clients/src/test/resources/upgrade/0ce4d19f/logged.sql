@@ -13,6 +13,11 @@ INSERT INTO booking VALUES (1, '2024-01-01 03:00+00');
 SET TimeZone = 'America/New_York';
 INSERT INTO booking VALUES (2, '2024-01-01 02:00+00');
 
+-- In the same way, this unique index lets in duplicates.
+CREATE TABLE slot (id int PRIMARY KEY, at timestamptz, made timestamptz DEFAULT 'now');
+CREATE UNIQUE INDEX ON slot (at) WHERE at >= '2024-01-01';
+INSERT INTO slot VALUES (1, '2024-01-01 02:00+00'), (2, '2024-01-01 02:00+00');
+
 -- The rename breaks the view and the default, which this release stores as text.
 CREATE TYPE light AS ENUM ('on', 'off');
 CREATE TABLE lamp (id int PRIMARY KEY, state light DEFAULT 'on');

@@ -58,8 +58,7 @@ final class ColumnChanges {
         replace(
                 table,
                 column,
-                column.withDefault(
-                        value == null ? null : session.definitions().column(value, column, table)),
+                StoredExpressions.withExpression(column, value, table, session),
                 session);
     }
 

@@ -137,6 +137,7 @@ final class PartitionChanges {
                         + " FROM "
                         + named(aside));
         changes.remove(aside);
+        ViewDependencies.redirectPartitions(old, grown, session);
     }
 
     /// ALTER TABLE … DETACH PARTITION: its rows move into a table of their own.
@@ -179,6 +180,9 @@ final class PartitionChanges {
                                 .columns(columns)
                                 .partitioning(parts == null ? null : renumbered(parts, table, own))
                                 .build());
+        ViewDependencies.redirect(part, own, session);
+        ViewDependencies.redirectPartitions(
+                part.table(), TableChanges.current(session.changes(), own), session);
         session.change(
                 "WITH gone AS (DELETE FROM "
                         + named(table)

@@ -11,6 +11,7 @@ import io.quorate.sql.stored.BoundSql;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The columns that stored expressions name, and expressions on their way to being stored.
 public final class StoredExpressions {
@@ -32,8 +33,22 @@ public final class StoredExpressions {
         if (column.isGenerated()) {
             session.checkGenerated(column, table);
         }
-        return column.withDefault(
-                session.definitions().column(Parser.parseExpression(sql), column, table));
+        return withExpression(column, Parser.parseExpression(sql), table, session);
+    }
+
+    /// DEFAULT NULL is no default, unless it overrides that of a domain.
+    static ColumnDescriptor withExpression(
+            ColumnDescriptor column,
+            @Nullable Expression expression,
+            TableDescriptor table,
+            DdlSession session) {
+        if (expression == null
+                || (expression instanceof Expression.NullLiteral
+                        && column.domain() == 0
+                        && !column.isGenerated())) {
+            return column.withDefault(null);
+        }
+        return column.withDefault(session.definitions().column(expression, column, table));
     }
 
     /// The columns that an expression names, each once.

@@ -196,6 +196,8 @@ final class TableChanges {
             TableDescriptor before,
             TableDescriptor after,
             DdlSession session) {
+        // A new snapshot: an earlier step may have written the rows in transactions of their own.
+        session.changes().transaction().beginStatement();
         @Nullable Object[] first = firstRow(before, session.changes().transaction());
         if (first == null) {
             session.changes().put(after);

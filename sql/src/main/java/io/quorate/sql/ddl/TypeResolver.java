@@ -50,7 +50,11 @@ final class TypeResolver {
         for (Expression modifier : written.modifiers()) {
             modifiers.add(integer(modifier));
         }
-        SqlType type = TypeNames.resolve(spelled(written), modifiers);
+        // The grammar turns the keyword CHAR into bpchar, so this name was quoted.
+        SqlType type =
+                spelled(written).equals(SqlType.CHAR.name()) && modifiers.isEmpty()
+                        ? SqlType.CHAR
+                        : TypeNames.resolve(spelled(written), modifiers);
         if (type == null) {
             throw new QuorateException(
                             ErrorCode.UNDEFINED_OBJECT,

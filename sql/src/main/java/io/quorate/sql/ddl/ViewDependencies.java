@@ -1,15 +1,24 @@
 package io.quorate.sql.ddl;
 
 import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.stored.Sources;
 import io.quorate.sql.type.SqlType;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
-/// Finds the views and materialized views that depend on an object.
+/// Finds and updates the views and materialized views that depend on an object.
 final class ViewDependencies {
     private ViewDependencies() {}
 
@@ -29,5 +38,35 @@ final class ViewDependencies {
                     new Dependencies.Target((element == null ? column.type() : element).oid(), 0));
         }
         return targets;
+    }
+
+    /// Makes the views that read a relation read its successor, whose columns have the same names. Attaching
+    /// and detaching partitions changes oids and column numbers.
+    static void redirect(Relation from, Relation to, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        for (Derived reader : readersOf(from.oid(), 0, changes.open())) {
+            StoredQuery query = Sources.redirected(reader.query(), from, to);
+            if (reader.relation() instanceof ViewDescriptor view) {
+                changes.put(view.withQuery(query));
+            } else if (reader.relation() instanceof TableDescriptor table
+                    && table.query() != null) {
+                changes.put(
+                        table.change()
+                                .query(new MaterializedQuery(query, table.query().populated()))
+                                .build());
+            }
+        }
+    }
+
+    /// The same for the partitions that moved from one table to another.
+    static void redirectPartitions(TableDescriptor from, TableDescriptor to, DdlSession session) {
+        Map<Long, TablePart> moved = new HashMap<>();
+        TablePart.of(to).forEach(part -> moved.put(part.oid(), part));
+        for (TablePart part : TablePart.of(from)) {
+            TablePart successor = moved.get(part.oid());
+            if (successor != null) {
+                redirect(part, successor, session);
+            }
+        }
     }
 }

@@ -42,6 +42,7 @@ class UpgradeTest {
             writes(second);
             alters(first);
             definitionsAreBound(second);
+            repairsIndexWithDuplicates(first);
             repairsBrokenDefinitions(first);
             beforeRestart = reads(first);
         }
@@ -142,6 +143,19 @@ class UpgradeTest {
                 .containsExactly("Ann|glad");
         fails(connection, "2BP01", "DROP SEQUENCE store.invoice_no");
         execute(connection, "ROLLBACK");
+    }
+
+    private static void repairsIndexWithDuplicates(Connection connection) throws SQLException {
+        assertThat(
+                        query(
+                                connection,
+                                "SELECT id FROM slot WHERE at = '2024-01-01 02:00' AND at >= '2024-01-01' ORDER BY 1"))
+                .containsExactly("1", "2");
+        assertThat(query(connection, "INSERT INTO slot VALUES (3) RETURNING made = now()"))
+                .as("DEFAULT 'now' stays relative")
+                .containsExactly("t");
+        execute(connection, "DELETE FROM slot WHERE id = 2", "ADMIN UPGRADE CATALOG");
+        fails(connection, "23505", "INSERT INTO slot VALUES (2, '2024-01-01 02:00')");
     }
 
     /// The view and the default name an enum label that was renamed before the upgrade.
