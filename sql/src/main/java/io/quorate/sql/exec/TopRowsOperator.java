@@ -58,7 +58,10 @@ final class TopRowsOperator implements Operator {
             input.close();
         }
         for (left = wanted; offset > 0 && left > 0; offset--) {
-            next();
+            Cancellation.step();
+            if (next() == null) {
+                left = 0;
+            }
         }
     }
 
