@@ -287,6 +287,7 @@ public final class SqlSession implements Session {
             return prepare(sql, statement, types);
         }
         transactions.requireUsable();
+        refreshSchema();
         Schema schema = transactions.schema();
         OpenLiterals literals = OpenLiterals.none();
         PhysicalPlan plan = plan(statement, schema, types, literals);
@@ -298,6 +299,9 @@ public final class SqlSession implements Session {
             String text, Statement statement, List<@Nullable SqlType> declaredTypes) {
         if (!Utilities.endsFailure(statement)) {
             transactions.requireUsable();
+        }
+        if (Utilities.needsSchema(statement)) {
+            refreshSchema();
         }
         if (isRowStatement(statement)) {
             Schema schema = transactions.schema();
@@ -509,6 +513,11 @@ public final class SqlSession implements Session {
 
     SessionMemory memory() {
         return memory;
+    }
+
+    /// Catches up with schema changes that this node may have missed.
+    void refreshSchema() {
+        services.schemas().refresh();
     }
 
     Workspaces workspaces() {

@@ -19,6 +19,7 @@ import io.quorate.sql.session.setting.Settings;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The statements around the ones that read and change rows: each has a method here or in the class
@@ -65,6 +66,17 @@ final class Utilities {
                 || statement instanceof TransactionStatement.RollbackTo;
     }
 
+    /// False for statements that also work on a node that is cut off from its cluster.
+    static boolean needsSchema(Statement statement) {
+        return !(statement instanceof TransactionStatement
+                || statement instanceof SessionStatement);
+    }
+
+    /// A statement that restarts sends its notices again.
+    private UtilityResult changeSchema(Supplier<String> statement) {
+        return done(transactions.changes().runStatement(statement, session::takeNotices));
+    }
+
     /// The columns a statement returns; null for none.
     @Nullable List<OutputColumn> columnsOf(Statement statement) {
         return switch (statement) {
@@ -102,6 +114,9 @@ final class Utilities {
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot change the schema in a read-only transaction");
         }
+        if (needsSchema(statement)) {
+            session.refreshSchema();
+        }
         return switch (statement) {
             case TransactionStatement transaction -> done(transaction(transaction));
             case SessionStatement.Set set -> done(settings.set(set));
@@ -113,9 +128,9 @@ final class Utilities {
             case SessionStatement.Listen _, SessionStatement.Notify _ ->
                     throw unsupported("LISTEN and NOTIFY", statement.position());
             case SessionStatement.Lock lock -> throw unsupported("LOCK TABLE", lock.position());
-            case TableStatement table -> done(schemaStatements.run(table));
-            case ObjectStatement object -> done(schemaStatements.run(object));
-            case RoleStatement role -> done(schemaStatements.run(role));
+            case TableStatement table -> changeSchema(() -> schemaStatements.run(table));
+            case ObjectStatement object -> changeSchema(() -> schemaStatements.run(object));
+            case RoleStatement role -> changeSchema(() -> schemaStatements.run(role));
             case UtilityStatement.Copy copy -> copies.run(copy);
             case UtilityStatement.Explain explain ->
                     explanations.run(explain, handle.parameters(), values);
@@ -128,7 +143,7 @@ final class Utilities {
                     done(cursors.declare(declare, handle.parameters(), values));
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
-            case UtilityStatement.Rebuild rebuild -> done(integrity.rebuild(rebuild));
+            case UtilityStatement.Rebuild rebuild -> changeSchema(() -> integrity.rebuild(rebuild));
             case UtilityStatement.CheckTables check -> done(integrity.check(check));
             case UtilityStatement.UpgradeCatalog _ -> done(schemaStatements.upgradeCatalog());
             case UtilityStatement.Do code -> throw unsupported("DO", code.position());

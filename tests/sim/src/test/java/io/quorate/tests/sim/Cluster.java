@@ -122,7 +122,7 @@ public final class Cluster {
     }
 
     /// Every node votes in every group, as far as they know.
-    public boolean isWhole() {
+    boolean isWhole() {
         return isOpen()
                 && nodes.values().stream().map(Cluster::votes).distinct().count() == 1
                 && votes(node(NODES.getFirst())) > 1;

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,26 @@ class ConcurrentDdlTest {
     }
 
     @Test
+    void aGatewayThatMissedSchemaChangesCatchesUpBeforeItAnswers() {
+        var writer = cluster.connect(3);
+        var newcomer = cluster.connect(3);
+        for (int i = 0; i < 4; i++) {
+            c.run("SELECT * FROM u");
+        }
+        writer.run("BEGIN");
+        cluster.machine(3).pause();
+        cluster.world.runFor(Duration.ofSeconds(5));
+        a.run("TRUNCATE u; INSERT INTO u VALUES (7); CREATE TABLE w (id int)");
+        var read = c.start("SELECT * FROM u");
+        var update = writer.start("UPDATE u SET id = 8 WHERE id = 7 RETURNING id");
+        var created = newcomer.start("SELECT count(*) FROM w");
+        cluster.machine(3).resume();
+        assertThat(cluster.promptly(read)).isEqualTo("7");
+        assertThat(cluster.promptly(update)).isEqualTo("8");
+        assertThat(cluster.promptly(created)).isEqualTo("0");
+    }
+
+    @Test
     void aRepeatableReadSnapshotComesWithItsOwnSchema() {
         a.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SAVEPOINT s");
         b.run("BEGIN; TRUNCATE u; INSERT INTO u VALUES (2); UPDATE t SET v = 2; COMMIT");
@@ -100,6 +121,16 @@ class ConcurrentDdlTest {
         var update = a.start("UPDATE t SET v = 3");
         assertThat(List.of(cluster.promptly(insert), cluster.promptly(update)))
                 .containsExactlyInAnyOrder("", "ERROR 40P01");
+    }
+
+    @Test
+    void aSchemaChangeThatWaitedSeesWhatItWaitedFor() {
+        a.run("BEGIN; ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES u; CREATE INDEX i ON t (v)");
+        var truncate = b.startBlocked("TRUNCATE u");
+        var index = c.startBlocked("CREATE INDEX i ON t (v)");
+        a.run("COMMIT");
+        assertThat(cluster.promptly(truncate)).isEqualTo("ERROR 0A000");
+        assertThat(cluster.promptly(index)).isEqualTo("ERROR 42P07");
     }
 
     @Test

@@ -30,6 +30,13 @@ class RowLocksTest {
     }
 
     @Test
+    void aLostLockFailsTheCommitIfTheRowChanged() {
+        cluster.machine(3).kill();
+        b.run("SET lock_timeout = 5000; UPDATE job SET taken = true WHERE id = 1");
+        assertThat(a.query("COMMIT")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
     void aLostLockThatNobodyUsedIsHarmless() {
         cluster.machine(3).kill();
         b.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM job");

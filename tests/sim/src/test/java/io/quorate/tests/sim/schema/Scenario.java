@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -36,21 +37,29 @@ final class Scenario implements AutoCloseable {
 
     /// Moves the leader of the first region, which holds everything until it is split.
     void moveLeaderTo(int target) {
-        for (int second = 0; second < 60 && !cluster.isWhole(); second++) {
-            world.runFor(Duration.ofSeconds(1));
-        }
         Cluster.Node node = cluster.node(new NodeId(target));
-        world.run(
-                node.env(),
-                () ->
-                        node.router()
-                                .send(
-                                        ByteSlice.EMPTY,
-                                        Duration.ofSeconds(5).toNanos(),
-                                        header ->
-                                                new RegionRequest.TransferLeader(
-                                                        header, new NodeId(target))));
-        world.runFor(Duration.ofSeconds(10));
+        RaftGroup group =
+                node.raft()
+                        .group(
+                                world.call(
+                                                node.env(),
+                                                () -> node.router().regionOf(ByteSlice.EMPTY))
+                                        .id()
+                                        .group());
+        for (int tries = 0; !group.isReadable(); tries++) {
+            assertThat(tries).as("the leader moves: %s", group.status()).isLessThan(5);
+            world.run(
+                    node.env(),
+                    () ->
+                            node.router()
+                                    .send(
+                                            ByteSlice.EMPTY,
+                                            Duration.ofSeconds(5).toNanos(),
+                                            header ->
+                                                    new RegionRequest.TransferLeader(
+                                                            header, new NodeId(target))));
+            world.runFor(Duration.ofSeconds(2));
+        }
     }
 
     /// The result of statements that must not have to wait for a schema lease to expire.
