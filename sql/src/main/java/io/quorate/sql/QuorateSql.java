@@ -20,12 +20,12 @@ import io.quorate.sql.catalog.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DeadStorages;
 import io.quorate.sql.ddl.SchemaManager;
-import io.quorate.sql.ddl.Sequences;
 import io.quorate.sql.ddl.StatisticsKeeper;
 import io.quorate.sql.ddl.TemporaryRows;
 import io.quorate.sql.exec.RowClosures;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.plan.Planner;
+import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.CatalogUpgrade;
 import io.quorate.sql.session.Services;
 import io.quorate.sql.session.SqlSession;
@@ -160,7 +160,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         transactions,
                         schemas,
                         new DdlExecutor(schemas, meta, regions, SUPERUSER),
-                        new Sequences(transactions),
+                        new Sequences(env, transactions),
                         new StatisticsKeeper(env, schemas),
                         new Binder(functions),
                         planner,
@@ -236,6 +236,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         files.clear();
         stages.start();
         schemas.start();
+        services.sequences().start();
         services.statistics().start();
     }
 
@@ -287,6 +288,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     @Override
     public void close() {
         services.statistics().stop();
+        services.sequences().stop();
         schemas.stop();
     }
 }

@@ -229,6 +229,9 @@ final class DescriptorCodec {
         out.putBoolean(sequence.cycles());
         out.putVarLong(sequence.ownerTable());
         out.putVarInt(sequence.ownerColumn());
+        if (sequence.cache() != 1) {
+            out.putVarLong(sequence.cache());
+        }
         return out.toSlice();
     }
 
@@ -245,7 +248,8 @@ final class DescriptorCodec {
                 in.getLong(),
                 in.getBoolean(),
                 in.getVarLong(),
-                in.getVarInt());
+                in.getVarInt(),
+                in.remaining() > 0 ? in.getVarLong() : 1);
     }
 
     static ByteReader open(ByteSlice bytes) {

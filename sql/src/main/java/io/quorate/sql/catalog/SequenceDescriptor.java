@@ -6,6 +6,7 @@ import io.quorate.sql.type.SqlType;
 ///
 /// @param ownerTable the table whose column owns it (SERIAL, IDENTITY), 0 for none
 /// @param ownerColumn that column's id
+/// @param cache how many values a session preallocates
 public record SequenceDescriptor(
         long oid,
         String schema,
@@ -17,7 +18,8 @@ public record SequenceDescriptor(
         long maximum,
         boolean cycles,
         long ownerTable,
-        int ownerColumn) {
+        int ownerColumn,
+        long cache) {
     /// For values of another type, whose greatest and least take the place of the old type's.
     public SequenceDescriptor withType(SqlType newType, long newMinimum, long newMaximum) {
         return new SequenceDescriptor(
@@ -31,7 +33,8 @@ public record SequenceDescriptor(
                 newMaximum,
                 cycles,
                 ownerTable,
-                ownerColumn);
+                ownerColumn,
+                cache);
     }
 
     public SequenceDescriptor withName(String newName) {
@@ -46,7 +49,8 @@ public record SequenceDescriptor(
                 maximum,
                 cycles,
                 ownerTable,
-                ownerColumn);
+                ownerColumn,
+                cache);
     }
 
     public SequenceDescriptor withSchema(String newSchema) {
@@ -61,6 +65,7 @@ public record SequenceDescriptor(
                 maximum,
                 cycles,
                 ownerTable,
-                ownerColumn);
+                ownerColumn,
+                cache);
     }
 }

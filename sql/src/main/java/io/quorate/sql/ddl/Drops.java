@@ -283,7 +283,7 @@ final class Drops {
         parts.values().forEach(this::drop);
         tables.values().forEach(this::drop);
         views.values().forEach(changes::remove);
-        sequences.values().forEach(this::remove);
+        sequences.values().forEach(changes::remove);
         for (ColumnOf column : columns) {
             TableDescriptor table = changes.open().table(column.table());
             if (table != null && table.column(column.name()) != null) {
@@ -355,18 +355,13 @@ final class Drops {
     private void drop(TableDescriptor table) {
         for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
             if (sequence.ownerTable() == table.oid()) {
-                remove(sequence);
+                changes.remove(sequence);
             }
         }
         TableDescriptor now = changes.open().table(table.oid());
         if (now != null) {
             changes.remove(now);
         }
-    }
-
-    private void remove(SequenceDescriptor sequence) {
-        changes.remove(sequence);
-        changes.transaction().delete(Sequences.key(sequence));
     }
 
     private boolean dropIndex(QualifiedName name) {

@@ -69,7 +69,6 @@ final class IdentityChanges {
         for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
             if (sequence.ownerTable() == found.oid() && sequence.ownerColumn() == column.id()) {
                 changes.remove(sequence);
-                changes.transaction().delete(Sequences.key(sequence));
             }
         }
         put(

@@ -13,6 +13,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CatalogStore;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
@@ -322,6 +323,10 @@ public final class SchemaManager {
             log.debug("schema not loaded reason=\"{}\"", unreachable.message());
             return false;
         }
+    }
+
+    CounterStore counters() {
+        return new CounterStore(transactions);
     }
 
     Env env() {

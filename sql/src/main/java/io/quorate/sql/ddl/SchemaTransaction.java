@@ -51,6 +51,7 @@ public final class SchemaTransaction {
     private final Transaction transaction;
     private final boolean keepsSnapshot;
     private final Set<Long> created = new TreeSet<>();
+    private final Set<Long> droppedSequences = new TreeSet<>();
     private final Set<Long> takenOver = new TreeSet<>();
     private final Set<Long> written = new TreeSet<>();
 
@@ -403,6 +404,7 @@ public final class SchemaTransaction {
     }
 
     public void remove(SequenceDescriptor sequence) {
+        droppedSequences.add(sequence.oid());
         change(
                 sequence.schema(),
                 () -> writer.remove(sequence),
@@ -499,6 +501,21 @@ public final class SchemaTransaction {
             manager.announce(result());
         } else {
             unblock();
+        }
+        deleteCounters();
+    }
+
+    /// Not part of the transaction, which would conflict with every write of a sequence's owner.
+    private void deleteCounters() {
+        try {
+            for (long oid : droppedSequences) {
+                // A rollback to a savepoint may have brought it back.
+                if (known().sequence(oid) == null) {
+                    manager.counters().delete(oid);
+                }
+            }
+        } catch (QuorateException unreachable) {
+            log.info("counters of dropped sequences remain oids={}", droppedSequences, unreachable);
         }
     }
 

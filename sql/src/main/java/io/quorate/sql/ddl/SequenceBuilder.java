@@ -69,6 +69,10 @@ final class SequenceBuilder {
                             + maximum
                             + ")");
         }
+        long cache = numbers.getOrDefault(NumberKind.CACHE, 1L);
+        if (cache < 1) {
+            throw invalid("CACHE (" + cache + ") must be greater than zero");
+        }
         return new SequenceDescriptor(
                 oid,
                 schema,
@@ -80,7 +84,8 @@ final class SequenceBuilder {
                 maximum,
                 cycles,
                 ownerTable,
-                ownerColumn);
+                ownerColumn,
+                cache);
     }
 
     /// For a column whose type changes: bounds that were the old type's are the new one's.

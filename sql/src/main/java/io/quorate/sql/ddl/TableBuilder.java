@@ -158,7 +158,8 @@ final class TableBuilder {
                         like.maximum(),
                         like.cycles(),
                         tableOid,
-                        numbered.id());
+                        numbered.id(),
+                        like.cache());
         sequences.add(sequence);
         columns.add(
                 new ColumnDescriptor(

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.sequence.SequenceCache;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -39,6 +40,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     private final Settings settings;
     private final TransactionState transactions;
     private final Map<Long, Long> drawn = new TreeMap<>();
+    private final SequenceCache sequences;
     private long lastDrawn;
 
     /// Which transaction [#transactionMicros] is of.
@@ -59,6 +61,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         this.session = session;
         this.transactions = transactions;
         this.services = services;
+        this.sequences = new SequenceCache(services.sequences());
         this.settings = settings;
         this.schema = schema;
     }
@@ -81,6 +84,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     /// Forgets the values of `currval` and `lastval`.
     void discardSequences() {
         drawn.clear();
+        sequences.clear();
         lastDrawn = 0;
     }
 
@@ -245,7 +249,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     @Override
     public long nextSequenceValue(long sequenceOid) {
         requireWritable("nextval()", sequenceOid);
-        long value = services.sequences().next(sequence(sequenceOid));
+        long value = sequences.next(sequence(sequenceOid));
         drawn.put(sequenceOid, value);
         lastDrawn = sequenceOid;
         return value;
@@ -267,7 +271,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     @Override
     public void setSequenceValue(long sequenceOid, long value, boolean called) {
         requireWritable("setval()", sequenceOid);
-        services.sequences().set(sequence(sequenceOid), value, called);
+        sequences.set(sequence(sequenceOid), value, called);
         if (called) {
             drawn.put(sequenceOid, value);
         }

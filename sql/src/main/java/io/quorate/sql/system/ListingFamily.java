@@ -131,7 +131,7 @@ final class ListingFamily {
                     .set("max_value", sequence.maximum())
                     .set("increment_by", sequence.increment())
                     .set("cycle", sequence.cycles())
-                    .set("cache_size", 1);
+                    .set("cache_size", sequence.cache());
         }
     }
 

@@ -32,7 +32,7 @@ final class SequenceFamily {
                     .set("seqincrement", sequence.increment())
                     .set("seqmax", sequence.maximum())
                     .set("seqmin", sequence.minimum())
-                    .set("seqcache", 1)
+                    .set("seqcache", sequence.cache())
                     .set("seqcycle", sequence.cycles());
         }
     }

@@ -153,6 +153,7 @@ final class Fixture {
                 type.sameTypeAs(SqlType.INT4) ? Integer.MAX_VALUE : Long.MAX_VALUE,
                 false,
                 table,
-                column);
+                column,
+                1);
     }
 }

@@ -1,0 +1,130 @@
+package io.quorate.sql.sequence;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// One period in which this node owns a sequence. Not thread-safe.
+///
+/// Values are served for [#LEASE_NANOS] after the stored counter last named this owner, and a node
+/// that replaces an owner waits longer than that before it serves any.
+final class Allocator {
+    private static final long LEASE_NANOS = 200_000_000L;
+    private static final long TAKEOVER_NANOS = LEASE_NANOS * 3 / 2;
+
+    /// The log-ahead doubles while it is used up faster than this.
+    private static final long BUSY_NANOS = 100_000_000L;
+
+    private static final int AHEAD_MIN = 32;
+    private static final int AHEAD_MAX = 8_192;
+
+    /// A node takes the sequence over once it has made this many more requests than the owner.
+    private static final int HANDOVER_LEAD = 128;
+
+    private final Env env;
+    private final CounterStore store;
+    private final long oid;
+    private final Counter.Owner owner;
+    private final Map<NodeId, Integer> leads = new TreeMap<>();
+    private Counter position;
+    private @Nullable Counter stored;
+
+    /// How many values after `position` are logged.
+    private long logged;
+
+    private int ahead = AHEAD_MIN;
+    private long loggedNanos;
+    private long confirmedNanos;
+
+    private Allocator(
+            Env env, CounterStore store, long oid, CounterStore.Reading reading, long start) {
+        this.env = env;
+        this.store = store;
+        this.oid = oid;
+        owner = new Counter.Owner(env.node(), reading.at().value());
+        stored = reading.counter();
+        position = stored == null ? new Counter(start, false, owner) : stored.withOwner(owner);
+    }
+
+    /// Makes this node the owner; null if the counter has changed since it was read.
+    static @Nullable Allocator claim(
+            Env env,
+            CounterStore store,
+            long oid,
+            Progression progression,
+            CounterStore.Reading reading) {
+        Allocator claimed = new Allocator(env, store, oid, reading, progression.start());
+        if (!claimed.log(progression, AHEAD_MIN)) {
+            return null;
+        }
+        if (reading.counter() != null && reading.counter().owner() != null) {
+            Cancellation.sleep(env, TAKEOVER_NANOS);
+            Cancellation.check();
+        }
+        return claimed;
+    }
+
+    long epoch() {
+        return owner.epoch();
+    }
+
+    /// Up to `count` values; null if ownership was lost.
+    @Nullable ValueRange draw(Progression progression, long count) {
+        ValueRange range = progression.after(position, count);
+        long now = env.clock().nanos();
+        if (range.count() > logged) {
+            ahead = now - loggedNanos < BUSY_NANOS ? Math.min(2 * ahead, AHEAD_MAX) : AHEAD_MIN;
+            if (!log(progression, Math.max(ahead, range.count()))) {
+                return null;
+            }
+        } else if (now - confirmedNanos > LEASE_NANOS) {
+            if (!Objects.equals(store.read(oid).counter(), stored)) {
+                return null;
+            }
+            confirmedNanos = now;
+        }
+        if (range.count() > 0) {
+            logged -= range.count();
+            position = new Counter(progression.last(range), true, owner);
+        }
+        return range;
+    }
+
+    /// Counts a request; true if its node had better own the sequence.
+    boolean countRequest(NodeId from) {
+        if (from.equals(owner.node())) {
+            leads.replaceAll((_, lead) -> Math.max(0, lead - 1));
+            return false;
+        }
+        return leads.merge(from, 1, Integer::sum) >= HANDOVER_LEAD;
+    }
+
+    /// Ends the ownership without a gap. Nothing may be drawn afterwards, even if this throws.
+    void release() {
+        releaseAt(position.value(), position.called());
+    }
+
+    /// As [#release], at another position; false if ownership was lost before.
+    boolean releaseAt(long value, boolean called) {
+        return store.compareAndSet(oid, stored, new Counter(value, called, null));
+    }
+
+    private boolean log(Progression progression, long count) {
+        ValueRange range = progression.after(position, count);
+        Counter wanted =
+                range.count() == 0 ? position : new Counter(progression.last(range), true, owner);
+        long began = env.clock().nanos();
+        if (!store.compareAndSet(oid, stored, wanted)) {
+            return false;
+        }
+        stored = wanted;
+        logged = range.count();
+        confirmedNanos = began;
+        loggedNanos = env.clock().nanos();
+        return true;
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorate.sql.sequence;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.TransactionOptions;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the counters of sequences, each time in a transaction of its own.
+public final class CounterStore {
+    private static final int TRIES = 20;
+    private static final TransactionOptions OPTIONS =
+            new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
+
+    private final TransactionManager transactions;
+
+    /// @param counter null if the sequence was never used
+    record Reading(@Nullable Counter counter, Timestamp at) {}
+
+    public CounterStore(TransactionManager transactions) {
+        this.transactions = transactions;
+    }
+
+    /// Deletes the counter of a sequence whose DROP has committed.
+    public void delete(long oid) {
+        while (!compareAndSet(oid, read(oid).counter(), null)) {
+            Cancellation.check();
+        }
+    }
+
+    Reading read(long oid) {
+        Transaction transaction = transactions.begin(OPTIONS);
+        try {
+            return new Reading(get(transaction, oid), transaction.start());
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    /// True if the counter is `wanted` now; false if it has become something else.
+    boolean compareAndSet(long oid, @Nullable Counter expected, @Nullable Counter wanted) {
+        for (int attempt = 1; ; attempt++) {
+            Transaction transaction = transactions.begin(OPTIONS);
+            try {
+                Counter found = get(transaction, oid);
+                if (Objects.equals(found, wanted)) {
+                    return true;
+                }
+                if (!Objects.equals(found, expected)) {
+                    return false;
+                }
+                if (wanted == null) {
+                    transaction.delete(key(oid));
+                } else {
+                    transaction.put(key(oid), wanted.encode());
+                }
+                transaction.commit(Timestamp.MAX);
+                return true;
+            } catch (QuorateException error) {
+                // After an unknown outcome the next attempt sees the write or conflicts with it.
+                if (error.code() != ErrorCode.SERIALIZATION_FAILURE
+                        && error.code() != ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
+                    throw error;
+                }
+                Cancellation.check();
+                if (attempt == TRIES) {
+                    throw new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "could not update the counter of sequence " + oid,
+                            error);
+                }
+            } finally {
+                transaction.rollback();
+            }
+        }
+    }
+
+    private static @Nullable Counter get(Transaction transaction, long oid) {
+        ByteSlice stored = transaction.get(key(oid));
+        return stored == null ? null : Counter.decode(stored);
+    }
+
+    private static ByteSlice key(long oid) {
+        ByteWriter out = new ByteWriter(10);
+        out.putRaw(ByteSlice.utf8("mq"));
+        out.putLong(oid);
+        return out.toSlice();
+    }
+}

@@ -1,0 +1,43 @@
+package io.quorate.sql.sequence;
+
+import io.quorate.sql.catalog.SequenceDescriptor;
+
+/// The arithmetic of a sequence.
+record Progression(long start, long increment, long minimum, long maximum, boolean cycles) {
+    static Progression of(SequenceDescriptor sequence) {
+        return new Progression(
+                sequence.start(),
+                sequence.increment(),
+                sequence.minimum(),
+                sequence.maximum(),
+                sequence.cycles());
+    }
+
+    /// Up to `count` values that follow a position; they end at the bound. Empty if none is left.
+    ValueRange after(Counter position, long count) {
+        long first = position.value();
+        if (position.called()) {
+            if (stepsLeft(first) != 0) {
+                first += increment;
+            } else if (cycles) {
+                first = increment > 0 ? minimum : maximum;
+            } else {
+                return new ValueRange(first, 0);
+            }
+        }
+        long steps = stepsLeft(first);
+        return new ValueRange(first, Long.compareUnsigned(steps, count) < 0 ? steps + 1 : count);
+    }
+
+    long last(ValueRange range) {
+        return range.first() + (range.count() - 1) * increment;
+    }
+
+    /// Unsigned, since the bounds may be more than Long.MAX_VALUE apart.
+    private long stepsLeft(long value) {
+        if (increment > 0) {
+            return value >= maximum ? 0 : Long.divideUnsigned(maximum - value, increment);
+        }
+        return value <= minimum ? 0 : Long.divideUnsigned(value - minimum, -increment);
+    }
+}

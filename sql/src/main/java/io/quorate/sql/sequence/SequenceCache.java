@@ -1,0 +1,63 @@
+package io.quorate.sql.sequence;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A session's access to sequences. As in PostgreSQL, the values that CACHE preallocates belong to the
+/// session, and another session's `setval` does not affect them.
+public final class SequenceCache {
+    private final Sequences sequences;
+    private final Map<Long, ValueRange> cached = new TreeMap<>();
+
+    public SequenceCache(Sequences sequences) {
+        this.sequences = sequences;
+    }
+
+    /// `nextval`; SEQUENCE_LIMIT_EXCEEDED if no value is left.
+    public long next(SequenceDescriptor sequence) {
+        ValueRange values = cached.remove(sequence.oid());
+        if (values == null) {
+            values = sequences.draw(sequence);
+        }
+        if (values.count() == 0) {
+            boolean up = sequence.increment() > 0;
+            throw new QuorateException(
+                    ErrorCode.SEQUENCE_LIMIT_EXCEEDED,
+                    "nextval: reached %s value of sequence \"%s\" (%s)"
+                            .formatted(
+                                    up ? "maximum" : "minimum",
+                                    sequence.name(),
+                                    up ? sequence.maximum() : sequence.minimum()));
+        }
+        if (values.count() > 1) {
+            cached.put(
+                    sequence.oid(),
+                    new ValueRange(values.first() + sequence.increment(), values.count() - 1));
+        }
+        return values.first();
+    }
+
+    /// `setval`.
+    public void set(SequenceDescriptor sequence, long value, boolean called) {
+        if (value < sequence.minimum() || value > sequence.maximum()) {
+            throw new QuorateException(
+                    ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE,
+                    "setval: value %s is out of bounds for sequence \"%s\" (%s..%s)"
+                            .formatted(
+                                    value,
+                                    sequence.name(),
+                                    sequence.minimum(),
+                                    sequence.maximum()));
+        }
+        cached.remove(sequence.oid());
+        sequences.set(sequence, value, called);
+    }
+
+    /// DISCARD SEQUENCES.
+    public void clear() {
+        cached.clear();
+    }
+}

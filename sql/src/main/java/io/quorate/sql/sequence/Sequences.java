@@ -1,0 +1,218 @@
+package io.quorate.sql.sequence;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.txn.api.TransactionManager;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Routes a node's `nextval` and `setval` to the owners of sequences, and serves those that it owns.
+public final class Sequences {
+    private static final Logger log = LoggerFactory.getLogger(Sequences.class);
+    private static final long CALL_NANOS = 2_000_000_000L;
+    private static final long IDLE_NANOS = 1_000_000_000L;
+
+    private final Env env;
+    private final CounterStore store;
+    private final Map<Long, Slot> slots = new ConcurrentSkipListMap<>();
+    private volatile boolean stopped;
+
+    /// What this node knows of one sequence.
+    private static final class Slot {
+        /// A mutex whose waiters can be cancelled: held until the promise is completed.
+        private final AtomicReference<Promise<Boolean>> mutex =
+                new AtomicReference<>(Promise.completed(true));
+
+        private @Nullable Allocator allocator; // guarded by mutex
+        private volatile Counter.@Nullable Owner remote;
+        private volatile long usedNanos;
+    }
+
+    public Sequences(Env env, TransactionManager transactions) {
+        this.env = env;
+        this.store = new CounterStore(transactions);
+    }
+
+    public void start() {
+        env.network().serve(SequenceWire.SERVICE, this::serve);
+        env.tasks().start("release-sequences", this::releaseIdle);
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    /// As many values as the sequence caches, or fewer at its bound; empty if it is exhausted.
+    ValueRange draw(SequenceDescriptor sequence) {
+        Progression progression = Progression.of(sequence);
+        return route(
+                sequence,
+                sequence.cache(),
+                slot -> drawHere(slot, env.node(), progression, sequence.cache()));
+    }
+
+    void set(SequenceDescriptor sequence, long value, boolean called) {
+        route(
+                sequence,
+                0,
+                slot -> {
+                    Allocator allocator = Check.present(slot.allocator, "the sequence is owned");
+                    slot.allocator = null;
+                    return allocator.releaseAt(value, called) ? new ValueRange(value, 0) : null;
+                });
+    }
+
+    /// Asks a remote owner for `count` values. If none come, claims the sequence and runs `asOwner`,
+    /// which returns null if ownership was lost.
+    private ValueRange route(
+            SequenceDescriptor sequence, long count, Function<Slot, @Nullable ValueRange> asOwner) {
+        while (true) {
+            Slot known = slotOf(sequence.oid());
+            known.usedNanos = env.clock().nanos();
+            Counter.Owner asked = known.remote;
+            ValueRange values = asked == null ? null : ask(asked, sequence, count);
+            if (values == null) {
+                values =
+                        locked(
+                                sequence.oid(),
+                                slot -> own(slot, sequence, asked) ? asOwner.apply(slot) : null);
+            }
+            if (values != null) {
+                return values;
+            }
+            Cancellation.check();
+        }
+    }
+
+    private @Nullable ValueRange ask(Counter.Owner owner, SequenceDescriptor sequence, long count) {
+        var request =
+                new SequenceWire.Request(
+                        sequence.oid(), owner.epoch(), Progression.of(sequence), count);
+        if (env.network().call(owner.node(), SequenceWire.SERVICE, request, CALL_NANOS)
+                instanceof CallResult.Answered<SequenceWire.Reply>(SequenceWire.Reply reply)) {
+            return reply.values();
+        }
+        Cancellation.check();
+        return null;
+    }
+
+    /// @param failed an owner that was asked in vain and may be replaced
+    private boolean own(Slot slot, SequenceDescriptor sequence, Counter.@Nullable Owner failed) {
+        if (slot.allocator != null) {
+            return true;
+        }
+        CounterStore.Reading reading = store.read(sequence.oid());
+        Counter.Owner owner = reading.counter() == null ? null : reading.counter().owner();
+        if (owner != null && !owner.equals(failed) && !owner.node().equals(env.node())) {
+            slot.remote = owner;
+            return false;
+        }
+        slot.remote = null;
+        slot.allocator =
+                Allocator.claim(env, store, sequence.oid(), Progression.of(sequence), reading);
+        return slot.allocator != null;
+    }
+
+    private @Nullable ValueRange drawHere(
+            Slot slot, NodeId from, Progression progression, long count) {
+        Allocator allocator = Check.present(slot.allocator, "the sequence is owned");
+        if (count == 0 || allocator.countRequest(from)) {
+            release(slot);
+            return null;
+        }
+        ValueRange values = allocator.draw(progression, count);
+        if (values == null) {
+            slot.allocator = null;
+        }
+        return values;
+    }
+
+    private SequenceWire.Reply serve(NodeId from, SequenceWire.Request request) {
+        try {
+            return new SequenceWire.Reply(
+                    locked(
+                            request.oid(),
+                            slot -> {
+                                slot.usedNanos = env.clock().nanos();
+                                return slot.allocator != null
+                                                && slot.allocator.epoch() == request.epoch()
+                                        ? drawHere(
+                                                slot, from, request.progression(), request.count())
+                                        : null;
+                            }));
+        } catch (QuorateException error) {
+            log.info(
+                    "sequence is left to its caller oid={} reason=\"{}\"",
+                    request.oid(),
+                    error.message());
+            return new SequenceWire.Reply(null);
+        }
+    }
+
+    /// An idle sequence then costs no memory, and loses no values if this node stops.
+    private void releaseIdle() {
+        while (!stopped) {
+            slots.forEach((oid, slot) -> {
+                if (!stopped && env.clock().nanos() - slot.usedNanos > IDLE_NANOS) {
+                    evict(oid);
+                }
+            });
+            env.tasks().sleepNanos(IDLE_NANOS);
+        }
+    }
+
+    private void evict(long oid) {
+        try {
+            locked(
+                    oid,
+                    slot -> {
+                        release(slot);
+                        slots.remove(oid);
+                        return null;
+                    });
+        } catch (QuorateException error) {
+            log.info("sequence not released oid={} reason=\"{}\"", oid, error.message());
+        }
+    }
+
+    private static void release(Slot slot) {
+        Allocator allocator = slot.allocator;
+        slot.allocator = null;
+        if (allocator != null) {
+            allocator.release();
+        }
+    }
+
+    private Slot slotOf(long oid) {
+        return slots.computeIfAbsent(oid, _ -> new Slot());
+    }
+
+    private @Nullable ValueRange locked(long oid, Function<Slot, @Nullable ValueRange> work) {
+        while (true) {
+            Slot slot = slotOf(oid);
+            Promise<Boolean> done = new Promise<>();
+            Promise<Boolean> previous =
+                    Check.present(slot.mutex.getAndSet(done), "a mutex has a last holder");
+            try {
+                Cancellation.await(previous);
+                if (slots.get(oid) == slot) {
+                    return work.apply(slot);
+                }
+            } finally {
+                // A cancelled waiter passes the mutex on only once it would have had it.
+                previous.whenDone(done::complete);
+            }
+        }
+    }
+}
