@@ -1,0 +1,100 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.SqlConversation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The nodes of a simulated cluster as clients see them: any may die in the middle of a request.
+final class Gateways {
+    private static final long POLL_NANOS = 200_000_000L;
+
+    private final SimWorld world;
+    private final Engines engines = new Engines();
+    private final Map<NodeId, Life> lives = new TreeMap<>();
+
+    private record Life(Cluster.Node node, Env machine) {}
+
+    interface Work<T> {
+        T on(Cluster.Node node, SqlConversation sql);
+    }
+
+    Gateways(SimWorld world) {
+        this.world = world;
+        Cluster cluster = new Cluster(world, this::started);
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+    }
+
+    private void started(Cluster.Node node) {
+        engines.start(node);
+        lives.put(node.env().node(), new Life(node, world.machine(node.env().node()).env()));
+    }
+
+    /// Runs work in a new session on a random gateway; null if the gateway dies first.
+    <T> T call(SimRandom random, Work<T> work) {
+        Life life = choose(random);
+        Promise<T> result = new Promise<>();
+        life.node()
+                .env()
+                .tasks()
+                .start(
+                        "session",
+                        () -> {
+                            try (SqlConversation sql = engines.converse(life.node())) {
+                                result.complete(work.on(life.node(), sql));
+                            }
+                        });
+        while (!result.isDone() && isAlive(life)) {
+            result.await(world.env(), POLL_NANOS);
+        }
+        return result.peek();
+    }
+
+    /// Repeats idempotent work until it succeeds.
+    <T> T retry(SimRandom random, Work<T> work) {
+        T result = null;
+        while (result == null) {
+            List<T> answer =
+                    call(
+                            random,
+                            (node, sql) -> {
+                                try {
+                                    return List.of(work.on(node, sql));
+                                } catch (QuorateException error) {
+                                    ClientTransaction.requireAbort(error);
+                                    return List.of();
+                                }
+                            });
+            result = answer == null || answer.isEmpty() ? null : answer.getFirst();
+        }
+        return result;
+    }
+
+    /// A paused gateway is seldom chosen, so that the others get ahead of it before it is asked.
+    private Life choose(SimRandom random) {
+        while (true) {
+            NodeId id = Cluster.NODES.get(random.nextInt(Cluster.NODES.size()));
+            if (isAlive(lives.get(id)) && (!world.machine(id).paused() || random.chance(0.1))) {
+                return lives.get(id);
+            }
+            world.env().tasks().sleepNanos(POLL_NANOS);
+        }
+    }
+
+    private boolean isAlive(Life life) {
+        SimMachine machine = world.machine(life.machine().node());
+        return machine.up() && machine.env() == life.machine();
+    }
+}
