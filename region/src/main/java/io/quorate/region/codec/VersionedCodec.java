@@ -4,8 +4,10 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.VersionRange;
 
-/// Puts the version of this module's messages before one.
+/// Prefixes a message with the cluster version that introduced its layout. Readers accept every version up to the
+/// newest that this release supports.
 record VersionedCodec<T>(Codec<T> body) implements Codec<T> {
     static final int VERSION = 2;
 
@@ -23,7 +25,7 @@ record VersionedCodec<T>(Codec<T> body) implements Codec<T> {
 
     static void expectVersion(ByteReader in) {
         int version = in.getByte();
-        if (version != VERSION) {
+        if (version < VERSION || version > VersionRange.SUPPORTED.newest()) {
             throw new CorruptBytes("region message of version " + version);
         }
     }

@@ -4,20 +4,24 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.VersionRange;
 
 /// One message between processes: four bytes of length, one of kind, then the fields.
 sealed interface Frame {
-    int VERSION = 1;
+
     int MAGIC = 0x51524e31;
     int BYTES_MAX = 64 << 20;
 
     /// A call id that no call has. Heartbeats use it.
     long NO_CALL = 0;
 
-    /// The first frame of a connection.
+    /// The first frame of a connection. Later releases may append fields, which are ignored.
     ///
     /// @param target the node that the sender means to reach; 0 if it does not say
-    record Hello(long clusterId, int node, int target) implements Frame {}
+    record Hello(long clusterId, int node, int target, VersionRange versions) implements Frame {}
+
+    /// The answer to an unacceptable hello, and the last frame of its connection.
+    record Refused(String reason) implements Frame {}
 
     record Call(long id, String service, ByteSlice request) implements Frame {}
 
@@ -44,7 +48,7 @@ sealed interface Frame {
             case Call call -> call.request();
             case Reply reply -> reply.reply();
             case Message message -> message.message();
-            case Hello _, Failed _ -> ByteSlice.EMPTY;
+            case Hello _, Refused _, Failed _ -> ByteSlice.EMPTY;
         };
     }
 
@@ -56,10 +60,15 @@ sealed interface Frame {
             case Hello hello -> {
                 out.putByte(0);
                 out.putInt(MAGIC);
-                out.putByte(VERSION);
+                out.putByte(hello.versions().newest());
                 out.putLong(hello.clusterId());
                 out.putInt(hello.node());
                 out.putInt(hello.target());
+                out.putByte(hello.versions().oldest());
+            }
+            case Refused refused -> {
+                out.putByte(5);
+                out.putString(refused.reason());
             }
             case Call call -> {
                 out.putByte(1);
@@ -94,16 +103,22 @@ sealed interface Frame {
                 if (in.getInt() != MAGIC) {
                     throw new CorruptBytes("the other end is not a Quorate node");
                 }
-                int version = in.getByte();
-                if (version != VERSION) {
-                    throw new CorruptBytes("the other node speaks version " + version + ", not 1");
-                }
-                yield new Hello(in.getLong(), in.getInt(), in.remaining() > 0 ? in.getInt() : 0);
+                int newest = in.getByte();
+                long clusterId = in.getLong();
+                int node = in.getInt();
+                yield newest == 1
+                        ? new Hello(clusterId, node, 0, new VersionRange(1, 1))
+                        : new Hello(
+                                clusterId,
+                                node,
+                                in.getInt(),
+                                new VersionRange(in.getByte(), newest));
             }
             case 1 -> new Call(in.getVarLong(), in.getString(), in.getRaw(in.remaining()));
             case 2 -> new Reply(in.getVarLong(), in.getRaw(in.remaining()));
             case 3 -> new Failed(in.getVarLong(), in.getString(), in.getBoolean());
             case 4 -> new Message(in.getString(), in.getRaw(in.remaining()));
+            case 5 -> new Refused(in.getString());
             default -> throw new CorruptBytes("frame kind " + kind);
         };
     }

@@ -35,6 +35,8 @@ final class Peer {
     /// Whether an outage was logged and has not ended.
     private final AtomicBoolean unreachable = new AtomicBoolean();
 
+    private String lastRefusal = ""; // owned by the event loop
+
     /// What came of opening a connection: a channel, or why there is none.
     private record Link(
             @Nullable Channel channel,
@@ -162,6 +164,14 @@ final class Peer {
         }
     }
 
+    private void logRefusal(String reason) {
+        unreachable.set(true);
+        if (!reason.equals(lastRefusal)) {
+            lastRefusal = reason;
+            log.warn("refused by peer node={} reason=\"{}\"", id, reason);
+        }
+    }
+
     /// Takes the replies to this node's calls.
     private final class Outgoing extends FrameHandler {
         private final Map<Long, Promise<CallResult<ByteSlice>>> calls;
@@ -172,7 +182,9 @@ final class Peer {
 
         @Override
         void frame(Channel channel, Frame frame) {
-            if (unreachable.get() && unreachable.compareAndSet(true, false)) {
+            if (unreachable.get()
+                    && !(frame instanceof Frame.Refused)
+                    && unreachable.compareAndSet(true, false)) {
                 log.warn("peer reachable node={} address={}", id, channel.remoteAddress());
             }
             switch (frame) {
@@ -184,6 +196,7 @@ final class Peer {
                                 failed.ran()
                                         ? new CallResult.NoAnswer<>(failed.why())
                                         : new CallResult.NotSent<>(failed.why()));
+                case Frame.Refused(String reason) -> logRefusal(reason);
                 case Frame.Hello _, Frame.Call _, Frame.Message _ ->
                         throw new CorruptBytes("the called side sends replies only");
             }

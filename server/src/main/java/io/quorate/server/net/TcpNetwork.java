@@ -18,6 +18,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
@@ -210,7 +211,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
     }
 
     private Frame.Hello hello(NodeId target) {
-        return new Frame.Hello(clusterId, node.value(), target.value());
+        return new Frame.Hello(clusterId, node.value(), target.value(), VersionRange.SUPPORTED);
     }
 
     /// The sender checks: the receiver could only close the connection, which Raft and all other calls share.
@@ -265,7 +266,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
                         when topic.equals(Frame.Message.GIVEN_UP) ->
                         giveUp(new ByteReader(callId).getVarLong());
                 case Frame.Message message -> take(sender, message);
-                case Frame.Hello _, Frame.Reply _, Frame.Failed _ ->
+                case Frame.Hello _, Frame.Refused _, Frame.Reply _, Frame.Failed _ ->
                         throw new CorruptBytes("a caller sends calls and messages only");
             }
         }
@@ -280,6 +281,8 @@ public final class TcpNetwork implements Network, AutoCloseable {
                 refuse(channel, "a connection begins with a greeting");
             } else if (hello.clusterId() != clusterId) {
                 refuse(channel, "n" + hello.node() + " is of another cluster; check --cluster");
+            } else if (!hello.versions().overlaps(VersionRange.SUPPORTED)) {
+                refuse(channel, incompatibility(hello));
             } else if (hello.target() != 0 && hello.target() != node.value()) {
                 refuse(
                         channel,
@@ -290,12 +293,22 @@ public final class TcpNetwork implements Network, AutoCloseable {
             }
         }
 
+        private String incompatibility(Frame.Hello hello) {
+            String advice =
+                    hello.versions().newest() == 1
+                            ? "stop all nodes, then start them all with the new release"
+                            : "upgrade the older node, one release at a time";
+            return "incompatible release: the connecting node runs cluster version %s, %s runs %s; %s"
+                    .formatted(hello.versions(), node, VersionRange.SUPPORTED, advice);
+        }
+
         private void refuse(Channel channel, String reason) {
             long now = System.nanoTime();
             if (now - nextWarningNanos >= 0) {
                 nextWarningNanos = now + WARNING_INTERVAL_NANOS;
                 log.warn("peer refused remote={} reason=\"{}\"", channel.remoteAddress(), reason);
             }
+            FrameHandler.send(channel, new Frame.Refused(reason));
             channel.close();
         }
 

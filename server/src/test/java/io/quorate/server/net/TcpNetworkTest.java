@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.MachineEnv;
@@ -13,6 +14,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -214,6 +216,48 @@ final class TcpNetworkTest {
             try (Socket mute = new Socket(InetAddress.getLoopbackAddress(), caller.port())) {
                 mute.setSoTimeout(20_000);
                 assertThat(mute.getInputStream().readNBytes(1_000)).hasSizeBetween(1, 999);
+            }
+        }
+    }
+
+    @Test
+    void peersNeedACommonClusterVersion() throws IOException {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        called.serve(Echo.SERVICE, (_, request) -> request);
+        int newest = VersionRange.SUPPORTED.newest();
+
+        assertThat(answerTo(called, newest, newest + 1)).isInstanceOf(Frame.Reply.class);
+        assertThat(answerTo(called, newest + 1, newest + 2).toString())
+                .contains("Refused", "upgrade the older node");
+        assertThat(answerTo(called, 1, 1).toString()).contains("Refused", "stop all nodes");
+    }
+
+    /// Sends the hello of another release and a call.
+    private static Frame answerTo(TcpNetwork called, int oldest, int newest) throws IOException {
+        ByteWriter out = new ByteWriter();
+        out.putInt(0);
+        out.putByte(0);
+        out.putInt(Frame.MAGIC);
+        out.putByte(newest);
+        out.putLong(CLUSTER);
+        out.putInt(CALLER.value());
+        if (newest > 1) {
+            out.putInt(CALLED.value());
+            out.putByte(oldest);
+            out.putString("a field of a later release");
+        }
+        out.setInt(0, out.length() - 4);
+        Frame call = new Frame.Call(1, Echo.SERVICE.name(), ByteSlice.wrap(new byte[8]));
+        out.putRaw(call.head());
+        out.putRaw(call.body());
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), called.port())) {
+            socket.getOutputStream().write(out.backingArray(), 0, out.length());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            while (true) {
+                Frame frame = Frame.read(ByteSlice.wrap(in.readNBytes(in.readInt())));
+                if (!(frame instanceof Frame.Reply reply && reply.id() == Frame.NO_CALL)) {
+                    return frame;
+                }
             }
         }
     }

@@ -1,0 +1,23 @@
+package io.quorate.common.codec;
+
+/// The cluster versions at which a node can run, both ends included.
+///
+/// A cluster version names a set of messages and replicated formats. A release that adds one raises `newest`, reads
+/// it at once, and writes it only when the cluster has activated that version. See `docs/rpc.md`.
+public record VersionRange(int oldest, int newest) {
+    /// Of this release. Version 1 had no negotiation, so no later release runs beside it.
+    public static final VersionRange SUPPORTED = new VersionRange(2, 2);
+
+    public boolean contains(int version) {
+        return oldest <= version && version <= newest;
+    }
+
+    public boolean overlaps(VersionRange other) {
+        return Math.max(oldest, other.oldest) <= Math.min(newest, other.newest);
+    }
+
+    @Override
+    public String toString() {
+        return oldest == newest ? String.valueOf(oldest) : oldest + " to " + newest;
+    }
+}
