@@ -43,6 +43,7 @@ public record SystemView(
             String user,
             Supplier<List<Setting>> settings,
             Supplier<List<PreparedStatement>> prepared,
+            Supplier<List<OpenCursor>> cursors,
             Supplier<List<SessionActivity>> sessions,
             long nowMicros,
             Supplier<List<String>> searchPath,
@@ -63,6 +64,12 @@ public record SystemView(
             boolean fromSql,
             long genericPlans,
             long customPlans) {}
+
+    /// A cursor or named portal of the session, for `pg_cursors`.
+    ///
+    /// @param micros when it was opened; microseconds since 2000-01-01 UTC
+    public record OpenCursor(
+            String name, String text, boolean holdable, boolean scrollable, long micros) {}
 
     /// A setting of the session, for `pg_settings`.
     ///

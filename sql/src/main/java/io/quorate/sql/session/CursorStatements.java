@@ -29,6 +29,7 @@ final class CursorStatements {
 
     String declare(
             UtilityStatement.DeclareCursor declare,
+            String text,
             List<SqlType> types,
             @Nullable Object[] values) {
         refuseUnsupported(declare);
@@ -39,7 +40,7 @@ final class CursorStatements {
                     "DECLARE CURSOR can only be used in transaction blocks");
         }
         cursors.requireFree(name);
-        StatementHandle statement = session.prepare(name, declare.query(), new ArrayList<>(types));
+        StatementHandle statement = session.prepare(text, declare.query(), new ArrayList<>(types));
         session.memory().shareTree(statement);
         Workspace workspace = session.workspaces().open();
         HeldRows rows = workspace.holdRows();

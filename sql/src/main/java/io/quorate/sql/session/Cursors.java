@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.api.Prepared;
+import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -13,6 +14,7 @@ import io.quorate.sql.session.portal.NamedPortal;
 import io.quorate.sql.session.portal.PortalOwner;
 import io.quorate.sql.spill.Workspace;
 import io.quorate.txn.api.Isolation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -121,6 +123,26 @@ final class Cursors implements PortalOwner {
         return portal;
     }
 
+    /// For `pg_cursors`, without the unnamed portal.
+    List<OpenCursor> listed() {
+        List<OpenCursor> listed = new ArrayList<>();
+        open.forEach((name, entry) -> {
+            if (!name.isEmpty()) {
+                NamedPortal portal = entry.portal();
+                String text = ((StatementHandle) portal.statement()).text();
+                boolean holdable = entry.lifetime() != Lifetime.TRANSACTION;
+                listed.add(
+                        new OpenCursor(
+                                name,
+                                text,
+                                holdable,
+                                portal.isScrollable(),
+                                portal.openedMicros()));
+            }
+        });
+        return listed;
+    }
+
     void closeAll() {
         closeIf(_ -> true);
     }
@@ -170,6 +192,11 @@ final class Cursors implements PortalOwner {
                 bound.materialize();
             }
         }
+    }
+
+    @Override
+    public long clockMicros() {
+        return session.calls().clockMicros();
     }
 
     @Override

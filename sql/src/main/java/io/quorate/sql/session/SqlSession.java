@@ -488,6 +488,7 @@ public final class SqlSession implements Session {
                 user,
                 settings::listed,
                 named::listed,
+                cursors::listed,
                 services.sessions()::all,
                 calls.transactionMicros(),
                 this::searchPath,

@@ -140,7 +140,7 @@ final class Utilities {
             case UtilityStatement.Vacuum vacuum -> done(vacuum(vacuum));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
             case UtilityStatement.DeclareCursor declare ->
-                    done(cursors.declare(declare, handle.parameters(), values));
+                    done(cursors.declare(declare, handle.text(), handle.parameters(), values));
             case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Rebuild rebuild -> changeSchema(() -> integrity.rebuild(rebuild));

@@ -4,6 +4,7 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
@@ -34,6 +35,7 @@ final class ClusterFamily {
         contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
         contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
         contents.ofSession(PG_CATALOG, "pg_prepared_statements", ClusterFamily::preparedStatements);
+        contents.ofSession(PG_CATALOG, "pg_cursors", ClusterFamily::cursors);
         contents.ofSession(PG_CATALOG, "pg_stat_activity", ClusterFamily::sessions);
     }
 
@@ -133,6 +135,18 @@ final class ClusterFamily {
                     .set("from_sql", statement.fromSql())
                     .set("generic_plans", statement.genericPlans())
                     .set("custom_plans", statement.customPlans());
+        }
+    }
+
+    private static void cursors(SystemContext context, RowSet rows) {
+        for (OpenCursor cursor : context.cursors().get()) {
+            rows.row()
+                    .set("name", cursor.name())
+                    .set("statement", cursor.text())
+                    .set("is_holdable", cursor.holdable())
+                    .set("is_binary", false)
+                    .set("is_scrollable", cursor.scrollable())
+                    .set("creation_time", cursor.micros());
         }
     }
 

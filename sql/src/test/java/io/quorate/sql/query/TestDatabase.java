@@ -135,6 +135,7 @@ final class TestDatabase {
                         List::of,
                         List::of,
                         List::of,
+                        List::of,
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT),

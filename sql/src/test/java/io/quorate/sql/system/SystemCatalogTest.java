@@ -175,6 +175,7 @@ class SystemCatalogTest {
                         () -> List.of(setting),
                         () -> List.of(),
                         () -> List.of(),
+                        () -> List.of(),
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT);

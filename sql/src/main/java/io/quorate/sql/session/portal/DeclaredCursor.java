@@ -50,6 +50,11 @@ public final class DeclaredCursor extends NamedPortal {
     }
 
     @Override
+    public boolean isScrollable() {
+        return scrollable;
+    }
+
+    @Override
     void release() {
         owner.closeWorkspace(workspace);
     }

@@ -13,12 +13,14 @@ public abstract sealed class NamedPortal implements Portal permits BoundPortal, 
     final PortalOwner owner;
     private final String name;
     private final Prepared statement;
+    private final long openedMicros;
     private boolean open = true;
 
     NamedPortal(PortalOwner owner, String name, Prepared statement) {
         this.owner = owner;
         this.name = name;
         this.statement = statement;
+        openedMicros = owner.clockMicros();
     }
 
     /// Starts a FETCH or MOVE. The position advances as the returned portal is executed.
@@ -26,6 +28,14 @@ public abstract sealed class NamedPortal implements Portal permits BoundPortal, 
 
     /// Frees what the portal holds. Called once.
     abstract void release();
+
+    public long openedMicros() {
+        return openedMicros;
+    }
+
+    public boolean isScrollable() {
+        return false;
+    }
 
     public String name() {
         return name;

@@ -17,6 +17,9 @@ public interface PortalOwner {
 
     void closed(String name);
 
+    /// Microseconds since 2000-01-01 UTC.
+    long clockMicros();
+
     Workspace openWorkspace();
 
     void closeWorkspace(@Nullable Workspace workspace);
