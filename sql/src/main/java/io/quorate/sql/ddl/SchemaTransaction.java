@@ -118,6 +118,7 @@ public final class SchemaTransaction {
     /// Runs a DDL statement. If another change commits before it gets the turn, what it looked up until
     /// then is out of date, and it runs once more.
     public <T> T runStatement(Supplier<T> statement, Runnable beforeRestart) {
+        requireWritesValid();
         TemporaryObjects.State before = temporary.mark();
         resolvedIn = isOpen() ? NO_VERSION : manager.schema().version();
         mustRestart = false;
@@ -225,7 +226,9 @@ public final class SchemaTransaction {
         }
     }
 
-    private void requireWritesValid() {
+    /// Throws SERIALIZATION_FAILURE if a table written earlier changed before the turn was taken. Its
+    /// rows are gone then, even after a rollback to a savepoint.
+    public void requireWritesValid() {
         SchemaPin pin = earlierWrites.get();
         if (pin != null && atTurn != null) {
             pin.requireUnchangedIn(atTurn);

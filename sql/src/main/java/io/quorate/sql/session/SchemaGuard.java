@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// answers false it starts over. Neither asks another node while the schema is leased and the
 /// statement's tables are not being changed.
 ///
-/// A transaction that changes the schema needs no checks: it excludes all other changes.
+/// A transaction that changes the schema only checks its earlier writes: it excludes all other changes.
 final class SchemaGuard {
     private final TransactionState transactions;
     private final SchemaManager schemas;
@@ -92,6 +92,7 @@ final class SchemaGuard {
             List<TableDescriptor> changed,
             Transaction transaction) {
         if (transactions.changesSchema()) {
+            transactions.changes().requireWritesValid();
             return true;
         }
         List<TableDescriptor> read = shared(bound, scanned);

@@ -46,6 +46,7 @@ class ConcurrentDdlTest {
         a.run("BEGIN; INSERT INTO t VALUES (5, 10); SAVEPOINT s");
         b.run("ALTER TABLE t ALTER v TYPE text");
         assertThat(a.query("TRUNCATE u")).isEqualTo("ERROR 40001");
+        assertThat(a.query("ROLLBACK TO s; SELECT * FROM t")).isEqualTo("ERROR 40001");
         assertThat(a.query("ROLLBACK TO s; COMMIT")).isEqualTo("ERROR 40001");
     }
 

@@ -21,9 +21,13 @@ import java.util.TreeMap;
 final class Gateways {
     private static final long POLL_NANOS = 200_000_000L;
 
+    private static final long LEASE_EXPIRED_NANOS = 27_000_000_000L;
+
     private final SimWorld world;
     private final Engines engines = new Engines();
     private final Map<NodeId, Life> lives = new TreeMap<>();
+
+    private final Map<NodeId, Long> lastSeenRunningNanos = new TreeMap<>();
 
     private record Life(Cluster.Node node, Env machine) {}
 
@@ -82,11 +86,16 @@ final class Gateways {
         return result;
     }
 
-    /// A paused gateway is seldom chosen, so that the others get ahead of it before it is asked.
+    /// A paused gateway is chosen only once schema changes have had time to go on without it.
     private Life choose(SimRandom random) {
         while (true) {
             NodeId id = Cluster.NODES.get(random.nextInt(Cluster.NODES.size()));
-            if (isAlive(lives.get(id)) && (!world.machine(id).paused() || random.chance(0.1))) {
+            boolean paused = world.machine(id).paused();
+            if (!paused) {
+                lastSeenRunningNanos.put(id, world.nowNanos());
+            }
+            long pausedNanos = world.nowNanos() - lastSeenRunningNanos.getOrDefault(id, 0L);
+            if (isAlive(lives.get(id)) && (!paused || pausedNanos > LEASE_EXPIRED_NANOS)) {
                 return lives.get(id);
             }
             world.env().tasks().sleepNanos(POLL_NANOS);

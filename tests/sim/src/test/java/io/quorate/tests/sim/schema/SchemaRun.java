@@ -81,14 +81,16 @@ final class SchemaRun {
     }
 
     private static FaultPlan plan(SimRandom random) {
-        if (random.chance(0.6)) {
+        if (random.chance(0.5)) {
             return FaultPlan.drawn(random, Duration.ofSeconds(12));
         }
         return new FaultPlan(
-                List.of(FaultKind.PAUSE, FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.KILL),
+                random.chance(0.6)
+                        ? List.of(FaultKind.PAUSE)
+                        : List.of(FaultKind.PARTITION, FaultKind.KILL),
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(10),
-                Duration.ofSeconds(60));
+                Duration.ofSeconds(90));
     }
 
     private void execute(SimRandom random, String statement) {
