@@ -2,6 +2,7 @@ package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.catalog.Partitioning;
@@ -85,6 +86,10 @@ final class ExpressionBinder {
 
     /// May be of type unknown, for untyped literals and parameters.
     Expr bind(Expression expression) {
+        StatementMemory.addToPlan(
+                expression instanceof Expression.Atom
+                        ? StatementMemory.EXPRESSION_BYTES
+                        : 2 * StatementMemory.EXPRESSION_BYTES);
         Expr bound =
                 switch (expression) {
                     case Expression.Atom atom -> atom(atom);

@@ -25,6 +25,7 @@ public final class Parser {
                 tokens.forget();
             }
             if (tokens.at(TokenKind.END)) {
+                tokens.forget();
                 return statements;
             }
             int start = tokens.peek().start();

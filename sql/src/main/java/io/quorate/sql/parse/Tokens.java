@@ -25,8 +25,12 @@ final class Tokens {
     /// `a || b || c`. Whoever walks the tree may do so recursively.
     private static final int HEIGHT_MAX = 1_000;
 
-    /// A token, its text and its share of the syntax tree.
-    private static final int TOKEN_BYTES = 80;
+    /// A token, until it is forgotten.
+    private static final long TOKEN_BYTES = 40;
+
+    // What a token adds to the syntax tree.
+    private static final long PUNCTUATION_BYTES = 8;
+    private static final long NODE_BYTES = 80;
 
     private final String source;
     private final boolean isSent;
@@ -56,11 +60,17 @@ final class Tokens {
         while (at + ahead >= read.size()) {
             Token token = lexer.next();
             if (isSent) {
-                StatementMemory.addToSyntax(TOKEN_BYTES + 2L * (token.end() - token.start()));
+                StatementMemory.addToSyntax(TOKEN_BYTES + treeBytes(token));
             }
             read.add(token);
         }
         return read.get(at + ahead);
+    }
+
+    private static long treeBytes(Token token) {
+        return token.is(",") || token.is("(") || token.is(")")
+                ? PUNCTUATION_BYTES
+                : NODE_BYTES + 2L * (token.end() - token.start());
     }
 
     Token next() {
@@ -78,6 +88,9 @@ final class Tokens {
     void forget() {
         heights[0] = 0;
         halfReadAt = -1;
+        if (isSent) {
+            StatementMemory.addToSyntax(-TOKEN_BYTES * at);
+        }
         read.subList(0, at).clear();
         at = 0;
     }

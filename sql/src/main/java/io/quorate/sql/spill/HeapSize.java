@@ -33,6 +33,8 @@ public final class HeapSize {
     /// Digits beyond which a decimal keeps them in an integer of any size.
     private static final int COMPACT_DIGITS = 18;
 
+    private static final int SAMPLED_CHARACTERS = 256;
+
     private HeapSize() {}
 
     /// An array of references, without what they lead to.
@@ -77,10 +79,11 @@ public final class HeapSize {
         };
     }
 
-    /// One byte per character, or two where one of them is not Latin.
+    /// One byte per character, or two where one of them is not Latin. A long text is sampled.
     private static long ofText(String text) {
         int length = text.length();
-        for (int i = 0; i < length; i++) {
+        int stride = 1 + length / SAMPLED_CHARACTERS;
+        for (int i = 0; i < length; i += stride) {
             if (text.charAt(i) > 0xff) {
                 return aligned(ARRAY + 2L * length);
             }

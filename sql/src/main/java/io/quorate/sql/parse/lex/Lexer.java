@@ -322,7 +322,15 @@ public final class Lexer implements LexicalErrors {
         char second = peek(1);
         boolean two = (c == ':' && (second == ':' || second == '=')) || (c == '.' && second == '.');
         at += two ? 2 : 1;
-        return token(TokenKind.SYMBOL, source.substring(start, at), start);
+        // Long VALUES lists are mostly punctuation, which needs no string of its own.
+        String text =
+                switch (c) {
+                    case ',' -> ",";
+                    case '(' -> "(";
+                    case ')' -> ")";
+                    default -> source.substring(start, at);
+                };
+        return token(TokenKind.SYMBOL, text, start);
     }
 
     private int operatorEnd(int start) {
