@@ -74,7 +74,8 @@ final class TableExpressions {
             String sql = column.defaultSql();
             if (column.isGenerated() && sql != null && wanted.test(column)) {
                 Expression expression = Parser.parseExpression(sql);
-                generated.add(new Assignment(i, generated(expression, column, table)));
+                Expr value = generated(expression, column, table);
+                generated.add(new Assignment(i, new Domains(binding).checked(value, column)));
             }
         }
         return generated;

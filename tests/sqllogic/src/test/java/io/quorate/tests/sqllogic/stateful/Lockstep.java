@@ -1,0 +1,148 @@
+package io.quorate.tests.sqllogic.stateful;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sql.compare.Answer;
+import io.quorate.sql.compare.PostgresConnection;
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.tests.sqllogic.cluster.Database;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Runs each statement in PostgreSQL and in Quorate, from empty schemas on, until they differ.
+final class Lockstep implements AutoCloseable {
+    private static final String SETUP =
+            """
+            DROP SCHEMA IF EXISTS one, two CASCADE; DROP DOMAIN IF EXISTS small, present;
+            DROP TYPE IF EXISTS mood; CREATE SCHEMA one; CREATE SCHEMA two;
+            CREATE DOMAIN small AS int CHECK (VALUE < 8); CREATE DOMAIN present AS int NOT NULL;
+            CREATE TYPE mood AS ENUM ('sad', 'ok', 'glad'); SET search_path = one, public
+            """;
+
+    /// Errors that depend on the rows. If several rows are bad, storage order decides which is reported.
+    private static final Set<String> DATA_ERRORS = Set.of("21", "22", "23", "44");
+
+    /// @param kind stays the same while the history is shrunk
+    record Difference(String kind, String details) {}
+
+    private final Database database;
+    private final PostgresConnection postgres;
+    private final PostgresConnection quorate;
+    private final List<String> history = new ArrayList<>();
+    private Optional<Difference> difference = Optional.empty();
+
+    Lockstep(PostgresServer server, Database database) throws IOException {
+        this.database = database;
+        postgres = server.connect();
+        quorate = database.connect();
+        assertThat(List.of(postgres.ask(SETUP), quorate.ask(SETUP)))
+                .hasOnlyElementsOfType(Answer.Rows.class);
+    }
+
+    /// Returns whether PostgreSQL accepted the statement. Does nothing after a difference.
+    boolean run(String sql) {
+        if (hasDiverged()) {
+            return false;
+        }
+        history.add(sql);
+        List<String> expected = postgres.transcribe(sql);
+        String expectedState = sqlState(expected);
+        if (isNotComparable(sql, expectedState)) {
+            // Leaves Quorate's transaction in the same state.
+            quorate.ask(sql.equals("COMMIT") ? "ROLLBACK" : "SELECT 1 / 0");
+            return false;
+        }
+        List<String> actual = quorate.transcribe(sql);
+        String actualState = sqlState(actual);
+        if (actualState.equals("55006")) {
+            // Every write under a deferred UNIQUE is pending here; in PostgreSQL only a duplicate
+            // is.
+            postgres.ask("SELECT 1 / 0");
+            return false;
+        }
+        boolean same =
+                expectedState.equals("ok")
+                        ? results(expected).equals(results(actual))
+                        : isSameError(sql, expectedState, actualState);
+        if (!same) {
+            difference =
+                    Optional.of(
+                            new Difference(
+                                    actualState + " for " + expectedState + " in " + sql,
+                                    "PostgreSQL: " + expected + "\nQuorate:    " + actual));
+        }
+        return expectedState.equals("ok");
+    }
+
+    /// PostgreSQL checks unique keys row by row, so that an UPDATE or MERGE may fail by the order of its rows;
+    /// Quorate checks at the end of the statement. PostgreSQL also refuses more DDL for pending trigger events, and
+    /// upserts that move a row to another partition.
+    private static boolean isNotComparable(String sql, String state) {
+        return state.equals("55006")
+                || state.equals("XX000")
+                || (state.equals("0A000") && sql.contains("DO UPDATE"))
+                || (state.equals("23505") && (sql.startsWith("UPDATE") || sql.startsWith("MERGE")));
+    }
+
+    private static boolean isSameError(String sql, String expected, String actual) {
+        if (sql.matches("(ALTER|CREATE UNIQUE INDEX) .*")
+                && !actual.equals("ok")
+                && !expected.equals(actual)) {
+            // A change can be invalid for several reasons, which are checked in another order.
+            return actual.matches("(0A|22|23|2B|42).*");
+        }
+        return expected.equals(actual)
+                || DATA_ERRORS.containsAll(
+                        List.of(expected.substring(0, 2), actual.substring(0, 2)));
+    }
+
+    private static String sqlState(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith("ERROR "))
+                .map(line -> line.substring(6, 11))
+                .findFirst()
+                .orElse("ok");
+    }
+
+    /// Column names, rows and command tags.
+    private static List<String> results(List<String> lines) {
+        return lines.stream()
+                .filter(line -> !line.matches("(?s)(NOTICE|WARNING|DETAIL|HINT)\\b.*"))
+                .sorted()
+                .toList();
+    }
+
+    List<Table> tables() {
+        return Table.readAll(postgres);
+    }
+
+    boolean hasDiverged() {
+        return difference.isPresent();
+    }
+
+    List<String> history() {
+        return history;
+    }
+
+    /// The first difference, or else what ADMIN CHECK TABLE finds.
+    Optional<Difference> finish() throws IOException {
+        if (hasDiverged()) {
+            return difference;
+        }
+        List<String> errors = database.inconsistencies();
+        return errors.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Difference("ADMIN CHECK TABLE", String.join("\n", errors)));
+    }
+
+    @Override
+    public void close() {
+        for (PostgresConnection connection : List.of(postgres, quorate)) {
+            connection.ask("ROLLBACK");
+            connection.close();
+        }
+    }
+}

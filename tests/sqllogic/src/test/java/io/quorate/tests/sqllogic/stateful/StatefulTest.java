@@ -1,0 +1,85 @@
+package io.quorate.tests.sqllogic.stateful;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.sql.compare.PostgresServer;
+import io.quorate.tests.sqllogic.cluster.Database;
+import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
+import io.quorate.tests.sqllogic.cluster.RestlessCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Generated sessions give PostgreSQL's results statement by statement, and leave consistent tables.
+///
+/// A rare seed differs without a bug: if one foreign key cascades to a row that another protects, the order
+/// of the deleted rows decides the outcome.
+final class StatefulTest {
+    private static final int STATEMENTS = 200;
+    private static final int SHOWN_MAX = Integer.getInteger("quorate.shown", 3);
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+
+    @TempDir private Path data = Path.of("");
+
+    @Test
+    void inMemory() throws IOException, InterruptedException {
+        try (PostgresServer postgres = startPostgres();
+                Database memory = new MemoryDatabase()) {
+            run(postgres, memory, FULL ? 60 : 10);
+        }
+    }
+
+    @Test
+    void onARestlessCluster() throws IOException, InterruptedException {
+        try (PostgresServer postgres = startPostgres();
+                RestlessCluster cluster =
+                        new RestlessCluster(data, Long.getLong("quorate.seed", 1))) {
+            run(postgres, cluster, FULL ? 20 : 2);
+            cluster.assertDisturbed();
+        }
+    }
+
+    private static PostgresServer startPostgres() throws IOException, InterruptedException {
+        Optional<PostgresServer> found = PostgresServer.start();
+        assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
+        return found.get();
+    }
+
+    private static void run(PostgresServer postgres, Database database, int defaultSeeds)
+            throws IOException {
+        Long only = Long.getLong("quorate.seed");
+        long first = only != null ? only : Long.getLong("quorate.first", 0);
+        int seeds = only != null ? 1 : Integer.getInteger("quorate.seeds", defaultSeeds);
+        List<Long> failed = new ArrayList<>();
+        int generated = 0;
+        int accepted = 0;
+        for (long seed = first; seed < first + seeds && failed.size() < SHOWN_MAX; seed++) {
+            List<String> history;
+            Optional<Lockstep.Difference> difference;
+            try (Lockstep both = new Lockstep(postgres, database)) {
+                Workload workload = new Workload(seed, both);
+                workload.run(STATEMENTS);
+                generated += workload.generated();
+                accepted += workload.accepted();
+                history = both.history();
+                difference = both.finish();
+            }
+            if (difference.isPresent()) {
+                failed.add(seed);
+                System.out.printf(
+                        "-- -Dquorate.seed=%d%n%s%n%n",
+                        seed, new Shrinker(postgres, database, history, difference.get()).report());
+            }
+        }
+        System.out.printf("%d statements, of which PostgreSQL accepted %d%n", generated, accepted);
+        assertThat(failed).as("seeds that differ; their statements are in the output").isEmpty();
+        assertThat(accepted)
+                .as("statements that had an effect to compare")
+                .isGreaterThan(generated / 3);
+    }
+}
