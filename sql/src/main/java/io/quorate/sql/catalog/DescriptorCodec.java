@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Descriptors as bytes, in the newest version; all versions are read.
 final class DescriptorCodec {
-    static final int VERSION = 12;
+    static final int VERSION = 13;
+
+    /// From this version on index columns have an order; before, all were stored ascending.
+    private static final int ORDERS_SINCE = 13;
 
     /// From this version on expressions and queries are bound SQL.
     static final int BOUND_SINCE = 12;
@@ -343,6 +346,7 @@ final class DescriptorCodec {
         out.putVarLong(index.storage());
         writeDeferral(index.deferral(), out);
         writeList(index.includedIds(), out, (id, to) -> to.putVarInt(id));
+        index.orders().forEach(order -> out.putByte(order.options()));
     }
 
     private static IndexDescriptor readIndex(ByteReader in, int version) {
@@ -366,7 +370,19 @@ final class DescriptorCodec {
                 constraint == null ? null : constraint.toUtf8(),
                 predicateId,
                 readDeferral(in, version),
-                version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt));
+                version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt),
+                readOrders(in, version, columnIds.size()));
+    }
+
+    private static List<ColumnOrder> readOrders(ByteReader in, int version, int count) {
+        List<ColumnOrder> orders = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            orders.add(
+                    version < ORDERS_SINCE
+                            ? ColumnOrder.ASCENDING
+                            : ColumnOrder.ofOptions(in.getByte()));
+        }
+        return orders;
     }
 
     static void writeCheck(CheckDescriptor check, ByteWriter out) {

@@ -1,6 +1,8 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.check.Check;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param includedIds columns that entries hold besides, without an order; the primary index holds all anyway
 /// @param constraint the name of the UNIQUE or PRIMARY KEY constraint it serves, null for a plain
 ///     index
+/// @param orders one for each of `columnIds`; always ascending in the primary index
 public record IndexDescriptor(
         long oid,
         long storage,
@@ -28,7 +31,8 @@ public record IndexDescriptor(
         @Nullable String constraint,
         int predicateId,
         Deferral deferral,
-        List<Integer> includedIds) {
+        List<Integer> includedIds,
+        List<ColumnOrder> orders) {
     public IndexDescriptor(
             long oid,
             int keyId,
@@ -61,12 +65,15 @@ public record IndexDescriptor(
                 constraint,
                 predicateId,
                 Deferral.NOT_DEFERRABLE,
-                List.of());
+                List.of(),
+                Collections.nCopies(columnIds.size(), ColumnOrder.ASCENDING));
     }
 
     public IndexDescriptor {
         columnIds = List.copyOf(columnIds);
         includedIds = List.copyOf(includedIds);
+        orders = List.copyOf(orders);
+        Check.that(orders.size() == columnIds.size(), "each index column has an order");
     }
 
     /// Under another name, and so the constraint it serves.
@@ -82,7 +89,8 @@ public record IndexDescriptor(
                 constraint == null ? null : newName,
                 predicateId,
                 deferral,
-                includedIds);
+                includedIds,
+                orders);
     }
 
     public IndexDescriptor withStorage(long newStorage, int newKeyId) {
@@ -97,7 +105,8 @@ public record IndexDescriptor(
                 constraint,
                 predicateId,
                 deferral,
-                includedIds);
+                includedIds,
+                orders);
     }
 
     /// Serving a constraint that can be checked later. Unless it holds the rows, such an index takes
@@ -114,7 +123,8 @@ public record IndexDescriptor(
                 constraint,
                 predicateId,
                 newDeferral,
-                includedIds);
+                includedIds,
+                orders);
     }
 
     public IndexDescriptor including(List<Integer> newIncludedIds) {
@@ -129,7 +139,24 @@ public record IndexDescriptor(
                 constraint,
                 predicateId,
                 deferral,
-                newIncludedIds);
+                newIncludedIds,
+                orders);
+    }
+
+    public IndexDescriptor withOrders(List<ColumnOrder> newOrders) {
+        return new IndexDescriptor(
+                oid,
+                storage,
+                keyId,
+                name,
+                unique,
+                primary,
+                columnIds,
+                constraint,
+                predicateId,
+                deferral,
+                includedIds,
+                newOrders);
     }
 
     /// What an index calls its columns, given their own names: where one comes again it gets a number.

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Expression;
@@ -104,12 +105,23 @@ final class IndexChanges {
                                 ids,
                                 null,
                                 predicateId)
-                        .including(includedIds(statement, table));
+                        .including(includedIds(statement, table))
+                        .withOrders(
+                                statement.elements().stream().map(IndexChanges::orderOf).toList());
         TableDescriptor widened =
                 hidden.isEmpty()
                         ? table
                         : table.withColumns(all, table.nextColumnId() + hidden.size());
         add(changes, widened, index, session);
+    }
+
+    private static ColumnOrder orderOf(IndexElement element) {
+        boolean descending = element.direction() == SortItem.Direction.DESCENDING;
+        return new ColumnOrder(
+                descending,
+                element.nulls() == SortItem.Nulls.DEFAULT
+                        ? descending
+                        : element.nulls() == SortItem.Nulls.FIRST);
     }
 
     private static List<Integer> includedIds(CreateIndex statement, TableDescriptor table) {
@@ -269,10 +281,6 @@ final class IndexChanges {
         for (IndexElement element : statement.elements()) {
             if (element.collation() != null && !element.collation().last().equals("C")) {
                 throw TableBuilder.unsupported("COLLATE in an index", element.position());
-            }
-            if (element.direction() == SortItem.Direction.DESCENDING
-                    || element.nulls() == SortItem.Nulls.FIRST) {
-                session.notice("01000", "the order of an index's column has no effect");
             }
         }
         statement.include().forEach(IndexChanges::refuseMore);

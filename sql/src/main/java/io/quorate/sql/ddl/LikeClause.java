@@ -143,7 +143,7 @@ final class LikeClause {
                             index.deferral(),
                             clause.position()));
         } else {
-            builder.copiedIndex(columns, included, index.isDistinct());
+            builder.copiedIndex(columns, index.orders(), included, index.isDistinct());
         }
     }
 
@@ -156,6 +156,7 @@ final class LikeClause {
     private static boolean isCopy(
             TableDescriptor made, IndexDescriptor copy, TableDescriptor table, IndexDescriptor of) {
         return copy.primary() == of.primary()
+                && copy.orders().equals(of.orders())
                 && names(made, copy.columnIds()).equals(names(table, of.columnIds()))
                 && names(made, copy.includedIds()).equals(names(table, of.includedIds()));
     }

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -73,7 +74,11 @@ final class TableBuilder {
     private record PendingReference(Constraint.ForeignKey written, List<String> columns) {}
 
     /// An index that serves no constraint.
-    private record PendingIndex(List<String> columns, List<String> included, boolean unique) {}
+    private record PendingIndex(
+            List<String> columns,
+            List<ColumnOrder> orders,
+            List<String> included,
+            boolean unique) {}
 
     TableBuilder(
             DdlSession session,
@@ -180,8 +185,12 @@ final class TableBuilder {
         keys.add(key);
     }
 
-    void copiedIndex(List<String> indexColumns, List<String> included, boolean unique) {
-        plainIndexes.add(new PendingIndex(indexColumns, included, unique));
+    void copiedIndex(
+            List<String> indexColumns,
+            List<ColumnOrder> orders,
+            List<String> included,
+            boolean unique) {
+        plainIndexes.add(new PendingIndex(indexColumns, orders, included, unique));
     }
 
     /// A constraint of the table.
@@ -324,7 +333,8 @@ final class TableBuilder {
         String name = chosenName(index.columns(), index.included(), "idx");
         return new IndexDescriptor(
                         meta.allocateIds(1), keyId, name, index.unique(), false, ids, null)
-                .including(includedIds(index.included(), columns, 0));
+                .including(includedIds(index.included(), columns, 0))
+                .withOrders(index.orders());
     }
 
     boolean hasChecks() {

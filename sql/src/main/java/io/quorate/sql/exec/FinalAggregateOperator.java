@@ -83,7 +83,12 @@ final class FinalAggregateOperator implements Operator {
 
     /// Whether the regions did it.
     private boolean gather() {
-        try (Gathering gathering = Gathering.start(node.input(), keyFilters, frame)) {
+        try (Gathering gathering =
+                Gathering.start(
+                        node.input(),
+                        TableScanOperator.rangeOf(node.input().scan()),
+                        keyFilters,
+                        frame)) {
             if (gathering == null) {
                 return false;
             }

@@ -1,15 +1,26 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.fragment.FragmentResult;
 import io.quorate.sql.vector.Column;
+import io.quorate.txn.api.Transaction.RowCursor;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the rows that regions chose, as a scan of the table would.
 final class GatherOperator implements Operator {
+    /// Regions compute batches of 1,024 rows and run ahead. If fewer than this are expected, the first are read
+    /// directly.
+    private static final int PROBE_ROWS_MAX = 256;
+
+    /// How many more a probe reads where a filter may reject some.
+    private static final int PROBE_SLACK_ROWS = 32;
+
     private final PlanNode.Gather node;
     private final Frame frame;
+    private int expectedRows;
     private final int width;
     private final int[] positions;
     private final KeyFilters keyFilters;
@@ -20,6 +31,16 @@ final class GatherOperator implements Operator {
 
     private @Nullable FragmentResult rows;
     private int row;
+
+    /// The table's first rows, while they are read directly.
+    private @Nullable RowCursor probe;
+
+    private int probeRowsLeft;
+    private int probedRows;
+    private boolean isPushedDown;
+
+    /// What neither the probe nor the regions were asked for yet.
+    private @Nullable KeyRange rest;
 
     GatherOperator(PlanNode.Gather node, Frame frame) {
         this.node = node;
@@ -40,16 +61,65 @@ final class GatherOperator implements Operator {
     }
 
     @Override
+    public void expect(int rows) {
+        expectedRows = rows;
+    }
+
+    @Override
     public void open() {
-        gathering = Gathering.start(node, keyFilters, frame);
+        KeyRange table = TableScanOperator.rangeOf(node.scan());
+        if (expectedRows > 0 && expectedRows <= PROBE_ROWS_MAX) {
+            probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
+            probe = frame.context().transaction().scan(table, false, probeRowsLeft);
+        } else {
+            pushDown(table);
+        }
+    }
+
+    private void pushDown(KeyRange range) {
+        isPushedDown = true;
+        gathering = Gathering.start(node, range, keyFilters, frame);
         if (gathering == null) {
-            scan = Operators.create(node.scan(), frame);
+            Operator local = new TableScanOperator(node.scan(), range, frame);
+            Meter meter = frame.context().meter();
+            scan = meter == null ? local : meter.measured(node.scan(), local);
             scan.open();
         }
     }
 
+    /// Null once the probe is used up; the regions then take the rest of the table.
+    private @Nullable Object @Nullable [] nextProbed(RowCursor cursor) {
+        while (probeRowsLeft > 0) {
+            KeyValue found = cursor.next();
+            if (found == null) {
+                break;
+            }
+            if (--probeRowsLeft == 0) {
+                rest =
+                        new KeyRange(
+                                found.key().successor(),
+                                TableScanOperator.rangeOf(node.scan()).end());
+            }
+            @Nullable Object[] values = TableScanOperator.decode(node.scan().table(), false, found);
+            if (Operators.passes(node.scan().filter(), frame, values)) {
+                probedRows++;
+                return values;
+            }
+        }
+        cursor.close();
+        probe = null;
+        if (rest != null) {
+            pushDown(rest);
+        }
+        return null;
+    }
+
     @Override
     public @Nullable Object @Nullable [] next() {
+        @Nullable Object[] probed = probe == null ? null : nextProbed(probe);
+        if (probed != null) {
+            return probed;
+        }
         while (true) {
             if (rows != null && row < rows.count()) {
                 Cancellation.step();
@@ -86,6 +156,10 @@ final class GatherOperator implements Operator {
 
     @Override
     public void close() {
+        if (probe != null) {
+            probe.close();
+            probe = null;
+        }
         if (scan != null) {
             scan.close();
             scan = null;
@@ -93,6 +167,10 @@ final class GatherOperator implements Operator {
         if (gathering != null) {
             gathering.close();
             gathering = null;
+        }
+        Meter meter = frame.context().meter();
+        if (meter != null && (probedRows > 0 || !isPushedDown)) {
+            meter.probed(node, probedRows, isPushedDown);
         }
         rows = null;
     }

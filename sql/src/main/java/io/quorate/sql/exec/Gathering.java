@@ -49,7 +49,8 @@ final class Gathering implements AutoCloseable {
     }
 
     /// Null where it has to be done here: also because the transaction wrote to the table.
-    static @Nullable Gathering start(PlanNode.Gather node, KeyFilters keyFilters, Frame frame) {
+    static @Nullable Gathering start(
+            PlanNode.Gather node, KeyRange range, KeyFilters keyFilters, Frame frame) {
         Fragment fragment = fragment(node, frame);
         if (fragment == null) {
             return null;
@@ -63,9 +64,7 @@ final class Gathering implements AutoCloseable {
         ProgramCursor pieces =
                 frame.context()
                         .transaction()
-                        .run(
-                                List.of(TableScanOperator.rangeOf(node.scan())),
-                                new Program(code, fragment.isBrief()));
+                        .run(List.of(range), new Program(code, fragment.isBrief()));
         return pieces == null ? null : new Gathering(node, keyFilters, frame, fragment, pieces);
     }
 

@@ -2,37 +2,55 @@ package io.quorate.sql.exec;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/// Which entries of an index to read: equal values for its first columns, then perhaps a range of the
-/// next.
+/// Which index entries a scan reads, and in which direction.
 ///
-/// @param values one per column
-/// @param lower null for no lower end
-/// @param upper null for no upper end
-/// @param conditions what the access fulfils, for EXPLAIN
+/// @param index whose order the rows have; the primary one for a union
+/// @param spans may overlap; each row is returned once
+/// @param conditions the conjuncts that the spans come from
+/// @param implied the predicate of a partial index
 public record IndexAccess(
         IndexDescriptor index,
-        List<KeyValues> values,
-        @Nullable Bound lower,
-        @Nullable Bound upper,
-        List<Expr> conditions) {
-
-    /// The values that a column may have.
-    public sealed interface KeyValues {
-        record One(Computed value) implements KeyValues {}
-
-        record Many(List<Computed> values) implements KeyValues {}
-
-        /// Any element of an array.
-        record Elements(Computed array) implements KeyValues {}
+        Kind kind,
+        List<Span> spans,
+        boolean reverse,
+        List<Expr> conditions,
+        List<Expr> implied) {
+    public enum Kind {
+        /// Whole keys of a unique index.
+        POINTS,
+        RANGES,
+        /// Ranges of several indexes.
+        UNION
     }
 
-    public record Bound(Computed value, boolean inclusive) {}
+    /// @param columns the constraints on each leading column; every column but the last has a discrete one
+    public record Span(IndexDescriptor index, List<List<Constraint>> columns) {}
 
-    /// Whether there is at most one row for each combination of values.
+    /// @param type of the operands, or of the array's elements
+    public record Constraint(KeyComparison comparison, List<Computed> operands, SqlType type) {}
+
     public boolean isPoint() {
-        return index.unique() && values.size() == index.columnIds().size();
+        return kind == Kind.POINTS;
+    }
+
+    public List<IndexDescriptor> indexes() {
+        return spans.stream().map(Span::index).distinct().toList();
+    }
+
+    public String indexNames() {
+        return indexes().stream().map(IndexDescriptor::name).collect(Collectors.joining(", "));
+    }
+
+    /// Whether the ranges for any two sets of operands are the same or disjoint.
+    public boolean isPrefixLookup() {
+        return spans.size() == 1
+                && spans.getFirst().columns().stream()
+                        .allMatch(column ->
+                                column.stream().anyMatch(each -> each.comparison().isDiscrete()));
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.row.TableRows;
@@ -34,9 +33,12 @@ final class IndexReader {
     private final Transaction transaction;
     private Iterator<KeyValue> batch = List.<KeyValue>of().iterator();
     private Iterator<ByteSlice> points = List.<ByteSlice>of().iterator();
-    private Iterator<KeyRange> ranges = List.<KeyRange>of().iterator();
+    private @Nullable IndexUnion union;
     private @Nullable RowCursor cursor;
     private int batchRows = FIRST_BATCH_ROWS;
+
+    /// How many of the expected rows are still to be fetched.
+    private int wantedRows;
 
     IndexReader(TableRows rows, IndexAccess access, boolean entriesOnly, Frame frame) {
         this.rows = rows;
@@ -46,19 +48,35 @@ final class IndexReader {
         this.transaction = frame.context().transaction();
     }
 
-    /// Begins to read for a row of values.
-    void start(@Nullable Object[] row) {
+    /// Begins to read for an outer row.
+    ///
+    /// @param expectedRows as in [Operator#expect]; 0 if unknown
+    void start(@Nullable Object[] row, int expectedRows) {
         close();
-        batchRows = access.isPoint() ? FIRST_BATCH_POINTS : FIRST_BATCH_ROWS;
-        if (access.isPoint()) {
-            points = KeyRanges.points(rows, access, frame, row).iterator();
-        } else {
-            ranges = KeyRanges.ranges(rows, access, frame, row).iterator();
+        int usualRows = access.isPoint() ? FIRST_BATCH_POINTS : FIRST_BATCH_ROWS;
+        batchRows = expectedRows == 0 ? usualRows : Math.min(expectedRows, usualRows);
+        wantedRows = expectedRows;
+        switch (access.kind()) {
+            case POINTS -> {
+                List<ByteSlice> keys = KeyRanges.points(rows, access, frame, row);
+                points = (access.reverse() ? keys.reversed() : keys).iterator();
+            }
+            case RANGES ->
+                    cursor =
+                            new RangeCursor(
+                                    transaction,
+                                    KeyRanges.ranges(rows, access, access.index(), frame, row),
+                                    access.reverse(),
+                                    expectedRows);
+            case UNION -> union = new IndexUnion(rows, access, frame, row);
         }
     }
 
     /// The next row of the table, or entry, as key and value; null after the last.
     @Nullable KeyValue next() {
+        if (cursor != null && !needsRows()) {
+            return cursor.next();
+        }
         while (!batch.hasNext()) {
             if (!fill()) {
                 return null;
@@ -68,34 +86,37 @@ final class IndexReader {
         return batch.next();
     }
 
-    private boolean fill() {
-        if (points.hasNext()) {
-            fillFromPoints();
-            return true;
-        }
-        if (access.index().primary() || entriesOnly) {
-            return fillFromRows();
-        }
-        List<ByteSlice> keys = new ArrayList<>();
-        for (KeyValue entry = nextOfRanges();
-                entry != null;
-                entry = keys.size() < batchRows ? nextOfRanges() : null) {
-            keys.add(rows.rowKeyOf(access.index(), entry.key(), entry.value()));
-        }
-        take(fetch(transaction, keys));
-        return !keys.isEmpty();
+    private boolean needsRows() {
+        return !access.index().primary() && !entriesOnly;
     }
 
-    private void fillFromPoints() {
+    private boolean fill() {
+        int count = wantedRows > 0 ? Math.min(wantedRows, batchRows) : batchRows;
         List<ByteSlice> keys = new ArrayList<>();
-        while (points.hasNext() && keys.size() < batchRows) {
-            keys.add(points.next());
+        for (ByteSlice key = nextKey(); key != null; key = keys.size() < count ? nextKey() : null) {
+            keys.add(key);
         }
+        if (keys.isEmpty()) {
+            return false;
+        }
+        wantedRows = Math.max(0, wantedRows - count);
         List<KeyValue> found = fetch(transaction, keys);
         take(
-                access.index().primary() || entriesOnly
-                        ? found
-                        : fetch(transaction, rowKeys(rows, access.index(), found)));
+                access.isPoint() && needsRows()
+                        ? fetch(transaction, rowKeys(rows, access.index(), found))
+                        : found);
+        return true;
+    }
+
+    private @Nullable ByteSlice nextKey() {
+        if (union != null) {
+            return union.next();
+        }
+        if (cursor == null) {
+            return points.hasNext() ? points.next() : null;
+        }
+        KeyValue entry = cursor.next();
+        return entry == null ? null : rows.rowKeyOf(access.index(), entry.key(), entry.value());
     }
 
     /// These rows are next. How many there are to be in the next batch follows from how long they are.
@@ -109,30 +130,6 @@ final class IndexReader {
                         ? (int) Math.max(1, found.size() * BATCH_BYTES_MAX / bytes)
                         : Math.min(2 * batchRows, BATCH_ROWS_MAX);
         batch = found.iterator();
-    }
-
-    private boolean fillFromRows() {
-        KeyValue row = nextOfRanges();
-        batch = row == null ? List.<KeyValue>of().iterator() : List.of(row).iterator();
-        return row != null;
-    }
-
-    private @Nullable KeyValue nextOfRanges() {
-        while (true) {
-            RowCursor open = cursor;
-            if (open != null) {
-                KeyValue found = open.next();
-                if (found != null) {
-                    return found;
-                }
-                open.close();
-                cursor = null;
-            }
-            if (!ranges.hasNext()) {
-                return null;
-            }
-            cursor = transaction.scan(ranges.next(), false, 0);
-        }
     }
 
     /// The keys of the rows behind entries.
@@ -172,6 +169,9 @@ final class IndexReader {
         }
         batch = List.<KeyValue>of().iterator();
         points = List.<ByteSlice>of().iterator();
-        ranges = List.<KeyRange>of().iterator();
+        if (union != null) {
+            union.close();
+            union = null;
+        }
     }
 }

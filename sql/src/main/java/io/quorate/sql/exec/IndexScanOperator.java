@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class IndexScanOperator implements Operator {
     private final PlanNode.IndexScan node;
     private final Frame frame;
+    private int expectedRows;
     private final IndexReader reader;
     private final boolean indexOnly;
 
@@ -18,8 +19,13 @@ final class IndexScanOperator implements Operator {
     }
 
     @Override
+    public void expect(int rows) {
+        expectedRows = rows;
+    }
+
+    @Override
     public void open() {
-        reader.start(Evaluator.NO_ROW);
+        reader.start(Evaluator.NO_ROW, expectedRows);
     }
 
     @Override

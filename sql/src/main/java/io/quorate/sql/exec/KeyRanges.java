@@ -1,165 +1,226 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.IndexAccess.Bound;
-import io.quorate.sql.exec.IndexAccess.KeyValues;
-import io.quorate.sql.row.Keys;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.exec.IndexAccess.Constraint;
+import io.quorate.sql.exec.IndexAccess.Span;
+import io.quorate.sql.row.KeyBracket;
+import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyParts;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
-import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that an [IndexAccess] reads for one row of values, in key order and without overlaps.
+/// Evaluates the spans of an [IndexAccess] for one outer row, and encodes them as keys.
 final class KeyRanges {
-    private KeyRanges() {}
+    /// What a key takes besides its bytes, with the range that it may become.
+    private static final long KEY_BYTES = 128;
 
-    /// For an access to single entries: their keys.
+    private static final KeyRange NOTHING = new KeyRange(ByteSlice.EMPTY, ByteSlice.EMPTY);
+
+    private final TableRows rows;
+    private final Span span;
+    private final Frame frame;
+    private final @Nullable Object[] row;
+
+    /// The key parts that the constraints of one column allow.
+    ///
+    /// @param values null where all of `range` is allowed
+    private record Allowed(@Nullable Collection<ByteSlice> values, KeyRange range) {}
+
+    private KeyRanges(TableRows rows, Span span, Frame frame, @Nullable Object[] row) {
+        this.rows = rows;
+        this.span = span;
+        this.frame = frame;
+        this.row = row;
+    }
+
+    /// The keys of a point access, ascending and distinct.
     static List<ByteSlice> points(
             TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
-        List<@Nullable Object[]> combinations = combinations(rows, access, frame, row);
-        if (combinations.size() == 1) {
-            return List.of(rows.prefix(access.index(), combinations.getFirst()));
+        List<ByteSlice> keys = new ArrayList<>(1);
+        for (Span span : access.spans()) {
+            keys.addAll(new KeyRanges(rows, span, frame, row).prefixes(span.columns().size()));
         }
-        TreeSet<ByteSlice> keys = new TreeSet<>();
-        for (@Nullable Object[] values : combinations) {
-            keys.add(rows.prefix(access.index(), values));
-        }
-        return List.copyOf(keys);
+        return keys.size() <= 1 ? keys : List.copyOf(new TreeSet<>(keys));
     }
 
+    /// The ranges of the access within one index, ascending and disjoint.
     static List<KeyRange> ranges(
-            TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
-        if (access.values().isEmpty() && access.lower() == null && access.upper() == null) {
-            return List.of(Keys.ofIndex(rows.table(), access.index()));
-        }
-        // Sets of equal length and different values are disjoint ranges; the order of their keys is
-        // the order of their prefixes.
-        List<KeyRange> ranges = new ArrayList<>();
-        for (@Nullable Object[] values : combinations(rows, access, frame, row)) {
-            KeyRange range = bounded(rows, access, values, frame, row);
-            if (range != null && !range.isEmpty()) {
-                ranges.add(range);
-            }
-        }
-        ranges.sort((left, right) -> left.start().compareTo(right.start()));
-        List<KeyRange> distinct = new ArrayList<>();
-        for (KeyRange range : ranges) {
-            if (distinct.isEmpty() || !distinct.getLast().equals(range)) {
-                distinct.add(range);
-            }
-        }
-        return distinct;
-    }
-
-    /// Every combination of the values of the first columns; those that no row can have are left out.
-    private static List<@Nullable Object[]> combinations(
-            TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
-        List<@Nullable Object[]> combinations = new ArrayList<>();
-        combinations.add(new Object[0]);
-        for (int i = 0; i < access.values().size(); i++) {
-            SqlType type = columnType(rows.table(), access, i);
-            List<Object> choices = choices(access.values().get(i), type, frame, row);
-            List<@Nullable Object[]> longer = new ArrayList<>();
-            for (@Nullable Object[] prefix : combinations) {
-                for (Object choice : choices) {
-                    longer.add(appended(prefix, choice));
-                }
-            }
-            combinations = longer;
-        }
-        return combinations;
-    }
-
-    private static List<Object> choices(
-            KeyValues values, SqlType type, Frame frame, @Nullable Object[] row) {
-        List<@Nullable Object> all = new ArrayList<>();
-        switch (values) {
-            case KeyValues.One one -> all.add(one.value().evaluate(frame, row));
-            case KeyValues.Many many ->
-                    many.values().forEach(value -> all.add(value.evaluate(frame, row)));
-            case KeyValues.Elements elements -> {
-                SqlArray array = (SqlArray) elements.array().evaluate(frame, row);
-                for (int i = 0; array != null && i < array.size(); i++) {
-                    all.add(array.get(i));
-                }
-            }
-        }
-        List<Object> choices = new ArrayList<>();
-        for (Object value : all) {
-            if (value != null && side(value, type) == 0) {
-                choices.add(value);
-            }
-        }
-        return choices;
-    }
-
-    private static @Nullable KeyRange bounded(
             TableRows rows,
             IndexAccess access,
-            @Nullable Object[] values,
+            IndexDescriptor index,
             Frame frame,
             @Nullable Object[] row) {
-        KeyRange whole = rows.range(access.index(), values);
-        if (access.lower() == null && access.upper() == null) {
-            return whole;
-        }
-        SqlType type = columnType(rows.table(), access, values.length);
-        ByteSlice start = whole.start();
-        // NULL comes last and satisfies no bound.
-        ByteSlice end = rows.prefix(access.index(), appended(values, null));
-        Bound lower = access.lower();
-        if (lower != null) {
-            Object value = lower.value().evaluate(frame, row);
-            if (value == null || side(value, type) > 0) {
-                return null;
-            }
-            if (side(value, type) == 0) {
-                ByteSlice prefix = rows.prefix(access.index(), appended(values, value));
-                ByteSlice behind = prefix.prefixEnd();
-                start = lower.inclusive() || behind == null ? prefix : behind;
+        List<KeyRange> ranges = new ArrayList<>();
+        for (Span span : access.spans()) {
+            if (span.index().equals(index)) {
+                new KeyRanges(rows, span, frame, row).addTo(ranges);
             }
         }
-        Bound upper = access.upper();
-        if (upper != null) {
-            Object value = upper.value().evaluate(frame, row);
-            if (value == null || side(value, type) < 0) {
-                return null;
-            }
-            if (side(value, type) == 0) {
-                ByteSlice prefix = rows.prefix(access.index(), appended(values, value));
-                ByteSlice behind = prefix.prefixEnd();
-                end = upper.inclusive() && behind != null ? behind : prefix;
-            }
-        }
-        return new KeyRange(start, end);
+        ranges.sort(Comparator.comparing(KeyRange::start));
+        // The ranges of one span are disjoint, and a lookup join needs them apart.
+        return access.spans().size() == 1 ? ranges : merged(ranges);
     }
 
-    /// Where a value lies that is compared with a column: below all that its type can hold (-1), above
-    /// (1), or among them (0). Integers of different width can be compared with each other.
-    private static int side(Object value, SqlType type) {
-        if (!type.kind().isInteger()) {
-            return 0;
+    private static List<KeyRange> merged(List<KeyRange> sorted) {
+        List<KeyRange> merged = new ArrayList<>();
+        for (KeyRange range : sorted) {
+            if (merged.isEmpty() || endOf(merged.getLast()).compareTo(range.start()) < 0) {
+                merged.add(range);
+            } else if (endOf(merged.getLast()).compareTo(endOf(range)) < 0) {
+                merged.add(new KeyRange(merged.removeLast().start(), range.end()));
+            }
         }
-        long number = (Long) value;
-        int bits = 8 * type.lengthBytes();
-        long largest = bits == 64 ? Long.MAX_VALUE : (1L << (bits - 1)) - 1;
-        return number > largest ? 1 : number < -largest - 1 ? -1 : 0;
+        return merged;
     }
 
-    private static SqlType columnType(TableDescriptor table, IndexAccess access, int position) {
-        int columnId = access.index().columnIds().get(position);
-        return table.columns().get(table.positionOf(columnId)).type();
+    private static ByteSlice endOf(KeyRange range) {
+        return Check.present(range.end(), "an index range has an end");
     }
 
-    private static @Nullable Object[] appended(@Nullable Object[] values, @Nullable Object value) {
-        @Nullable Object[] longer = Arrays.copyOf(values, values.length + 1);
-        longer[values.length] = value;
+    private void addTo(List<KeyRange> ranges) {
+        int last = span.columns().size() - 1;
+        List<ByteSlice> prefixes = prefixes(Math.max(0, last));
+        Allowed allowed = last < 0 ? new Allowed(null, KeyRange.ALL) : allowed(last);
+        if (allowed.values() != null) {
+            extended(prefixes, allowed.values()).forEach(key -> ranges.add(KeyRange.prefix(key)));
+        } else if (!allowed.range().isEmpty()) {
+            ByteSlice end = allowed.range().end();
+            for (ByteSlice prefix : prefixes) {
+                ranges.add(
+                        new KeyRange(
+                                prefix.concat(allowed.range().start()),
+                                end == null ? prefix.prefixEnd() : prefix.concat(end)));
+            }
+        }
+    }
+
+    /// Every combination of the values of the first columns.
+    private List<ByteSlice> prefixes(int columns) {
+        List<ByteSlice> prefixes = List.of(rows.prefix(span.index(), Evaluator.NO_ROW));
+        for (int column = 0; column < columns; column++) {
+            prefixes =
+                    extended(
+                            prefixes,
+                            Check.present(
+                                    allowed(column).values(), "leading columns are discrete"));
+        }
+        return prefixes;
+    }
+
+    private static List<ByteSlice> extended(List<ByteSlice> prefixes, Collection<ByteSlice> parts) {
+        List<ByteSlice> longer = new ArrayList<>(parts.size());
+        long bytes = 0;
+        for (ByteSlice prefix : prefixes) {
+            for (ByteSlice part : parts) {
+                Cancellation.step();
+                bytes += KEY_BYTES + prefix.length() + part.length();
+                StatementMemory.need(bytes);
+                longer.add(prefix.concat(part));
+            }
+        }
         return longer;
+    }
+
+    private Allowed allowed(int column) {
+        Set<ByteSlice> values = null;
+        KeyRange range = KeyRange.ALL;
+        for (Constraint constraint : span.columns().get(column)) {
+            if (!constraint.comparison().isDiscrete()) {
+                range = range.intersect(notNull(column)).intersect(bound(column, constraint));
+            } else if (values == null) {
+                values = values(column, constraint);
+            } else {
+                values.retainAll(values(column, constraint));
+            }
+        }
+        if (values != null && !range.equals(KeyRange.ALL)) {
+            values.removeIf(Predicate.not(range::contains));
+        }
+        return new Allowed(values, range);
+    }
+
+    /// Without a gap for NULL, the ranges of a row comparison touch and become one.
+    private KeyRange notNull(int column) {
+        return rows.table().primary().columnIds().contains(span.index().columnIds().get(column))
+                ? KeyRange.ALL
+                : KeyParts.NOT_NULL;
+    }
+
+    private Set<ByteSlice> values(int column, Constraint constraint) {
+        Set<ByteSlice> parts = new TreeSet<>();
+        if (constraint.comparison() == KeyComparison.IS_NULL) {
+            parts.add(part(column, null));
+        }
+        for (Computed operand : constraint.operands()) {
+            Object value = operand.evaluate(frame, row);
+            if (constraint.comparison() == KeyComparison.ELEMENT
+                    && value instanceof SqlArray array) {
+                for (int i = 0; i < array.size(); i++) {
+                    Cancellation.step();
+                    StatementMemory.need(KEY_BYTES * parts.size());
+                    addEqual(column, constraint, array.get(i), parts);
+                }
+            } else {
+                addEqual(column, constraint, value, parts);
+            }
+        }
+        return parts;
+    }
+
+    private void addEqual(
+            int column, Constraint constraint, @Nullable Object operand, Set<ByteSlice> parts) {
+        Object value = operand == null ? null : bracket(column, constraint, operand).equal();
+        if (value != null) {
+            parts.add(part(column, value));
+        }
+    }
+
+    private KeyRange bound(int column, Constraint constraint) {
+        KeyComparison comparison = constraint.comparison();
+        if (comparison == KeyComparison.NOT_NULL) {
+            return KeyRange.ALL;
+        }
+        Object operand = constraint.operands().getFirst().evaluate(frame, row);
+        if (operand == null) {
+            return NOTHING;
+        }
+        boolean lower = comparison == KeyComparison.GREATER || comparison == KeyComparison.AT_LEAST;
+        boolean inclusive =
+                comparison == KeyComparison.AT_MOST || comparison == KeyComparison.AT_LEAST;
+        KeyBracket bracket = bracket(column, constraint, operand);
+        Object value = lower == inclusive ? bracket.ceiling() : bracket.floor();
+        if (value == null) {
+            return inclusive ? NOTHING : KeyRange.ALL;
+        }
+        KeyRange equal = KeyRange.prefix(part(column, value));
+        return lower != span.index().orders().get(column).descending()
+                ? new KeyRange(inclusive ? equal.start() : endOf(equal), null)
+                : new KeyRange(ByteSlice.EMPTY, inclusive ? equal.end() : equal.start());
+    }
+
+    private KeyBracket bracket(int column, Constraint constraint, Object operand) {
+        return KeyBracket.of(
+                rows.typeOf(span.index(), column),
+                constraint.type(),
+                operand,
+                () -> frame.call().format().zone());
+    }
+
+    private ByteSlice part(int column, @Nullable Object value) {
+        return KeyParts.of(
+                rows.typeOf(span.index(), column), span.index().orders().get(column), value);
     }
 }

@@ -23,6 +23,11 @@ final class LateralJoinOperator implements Operator {
     }
 
     @Override
+    public void expect(int rows) {
+        left.expect(rows);
+    }
+
+    @Override
     public void open() {
         left.open();
     }

@@ -21,6 +21,11 @@ final class LockRowsOperator implements Operator {
     }
 
     @Override
+    public void expect(int rows) {
+        input.expect(rows);
+    }
+
+    @Override
     public void open() {
         input.open();
     }

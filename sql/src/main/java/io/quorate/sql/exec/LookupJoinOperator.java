@@ -2,16 +2,17 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.row.TableRows;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Looks rows of a table up by values of the left row. Left rows are taken in batches; where the
-/// access leads to single keys, those of a batch are read together.
+/// access leads to single keys or short ranges, those of a batch are read together. Long ranges are streamed.
+/// The output keeps the order of the left input.
 final class LookupJoinOperator implements Operator {
     private static final int BATCH_ROWS = 256;
 
@@ -39,9 +41,19 @@ final class LookupJoinOperator implements Operator {
     private final TableRows table;
     private final IndexReader reader;
     private final boolean indexOnly;
-    private final ArrayDeque<@Nullable Object[]> results = new ArrayDeque<>();
+    private final boolean batchesRanges;
+    private final ArrayDeque<Lookup> pending = new ArrayDeque<>();
+    private @Nullable Lookup current;
+    private boolean matched;
     private boolean leftDone;
     private int ranges = 8;
+    private int points = BATCH_ROWS;
+
+    /// How many of the expected rows are still to come; 0 if unknown.
+    private int wantedRows;
+
+    /// @param matches null where they come from the reader
+    private record Lookup(@Nullable Object[] row, @Nullable Iterator<@Nullable Object[]> matches) {}
 
     LookupJoinOperator(PlanNode.LookupJoin node, Frame frame) {
         this.node = node;
@@ -50,6 +62,15 @@ final class LookupJoinOperator implements Operator {
         this.table = node.table();
         this.indexOnly = node.isIndexOnly();
         this.reader = new IndexReader(table, node.access(), indexOnly, frame);
+        this.batchesRanges = node.access().isPrefixLookup() && !node.access().reverse();
+    }
+
+    @Override
+    public void expect(int rows) {
+        left.expect(rows);
+        wantedRows = rows;
+        points = Math.min(rows, BATCH_ROWS);
+        ranges = 1;
     }
 
     @Override
@@ -59,17 +80,81 @@ final class LookupJoinOperator implements Operator {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        while (results.isEmpty() && !leftDone) {
-            fill();
+        while (true) {
+            if (current != null) {
+                @Nullable Object[] row = nextOf(current);
+                if (row != null) {
+                    wantedRows = Math.max(0, wantedRows - 1);
+                    return row;
+                }
+            } else if (!pending.isEmpty()) {
+                current = pending.remove();
+                matched = false;
+                if (current.matches() == null) {
+                    boolean needsOne = node.kind() == JoinKind.SEMI || node.kind() == JoinKind.ANTI;
+                    reader.start(current.row(), needsOne ? 1 : wantedRows);
+                }
+            } else if (leftDone) {
+                return null;
+            } else {
+                fill();
+            }
         }
-        return results.poll();
+    }
+
+    /// The next result for a left row. Clears `current` when the row has no more.
+    private @Nullable Object @Nullable [] nextOf(Lookup lookup) {
+        @Nullable Object[] row = lookup.row();
+        @Nullable Object[] both = nextPair(lookup);
+        boolean hadMatch = matched;
+        matched |= both != null;
+        if (both == null || node.kind() == JoinKind.SEMI || node.kind() == JoinKind.ANTI) {
+            current = null;
+        }
+        return switch (node.kind()) {
+            case INNER -> both;
+            case LEFT ->
+                    both != null || hadMatch
+                            ? both
+                            : Arrays.copyOf(
+                                    row,
+                                    row.length
+                                            + table.table().columns().size()
+                                            + (node.withKey() ? 1 : 0));
+            case SEMI -> matched ? row : null;
+            case ANTI -> matched ? null : row;
+            case RIGHT, FULL ->
+                    throw Check.unreachable("a lookup join keeps no rows of its right side");
+        };
+    }
+
+    private @Nullable Object @Nullable [] nextPair(Lookup lookup) {
+        for (@Nullable Object[] match = nextMatch(lookup);
+                match != null;
+                match = nextMatch(lookup)) {
+            if (Operators.passes(node.filter(), frame, match)) {
+                @Nullable Object[] both = Operators.joined(lookup.row(), match);
+                if (Operators.passes(node.residual(), frame, both)) {
+                    return both;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Object @Nullable [] nextMatch(Lookup lookup) {
+        Iterator<@Nullable Object[]> matches = lookup.matches();
+        if (matches != null) {
+            return matches.hasNext() ? matches.next() : null;
+        }
+        KeyValue found = reader.next();
+        return found == null ? null : decode(found);
     }
 
     private void fill() {
         List<@Nullable Object[]> batch = new ArrayList<>();
-        // Ranges with bounds may overlap, and hold most of the table.
-        boolean areDisjoint = node.access().lower() == null && node.access().upper() == null;
-        int rowsMax = node.access().isPoint() ? BATCH_ROWS : areDisjoint ? ranges : 1;
+        int rowsMax = node.access().isPoint() ? points : batchesRanges ? ranges : 1;
+        points = Math.min(BATCH_ROWS, 2 * points);
         while (batch.size() < rowsMax) {
             @Nullable Object[] row = left.next();
             if (row == null) {
@@ -81,12 +166,11 @@ final class LookupJoinOperator implements Operator {
         }
         if (node.access().isPoint()) {
             joinByPoints(batch);
-        } else if (areDisjoint) {
+        } else if (batch.size() > 1) {
             joinByRanges(batch);
         } else {
-            for (@Nullable Object[] row : batch) {
-                join(row, readRanges(row));
-            }
+            batch.forEach(row -> pending.add(new Lookup(row, null)));
+            ranges = Math.max(ranges, 2);
         }
     }
 
@@ -95,7 +179,8 @@ final class LookupJoinOperator implements Operator {
         List<List<KeyRange>> rangesOf = new ArrayList<>(batch.size());
         SortedMap<ByteSlice, KeyRange> wanted = new TreeMap<>();
         for (@Nullable Object[] row : batch) {
-            List<KeyRange> own = KeyRanges.ranges(table, node.access(), frame, row);
+            List<KeyRange> own =
+                    KeyRanges.ranges(table, node.access(), node.access().index(), frame, row);
             rangesOf.add(own);
             own.forEach(range -> wanted.put(range.start(), range));
         }
@@ -110,7 +195,7 @@ final class LookupJoinOperator implements Operator {
                 areFew &= some != null;
                 matches.addAll(some == null ? List.of() : some);
             }
-            join(batch.get(i), areFew ? matches : readRanges(batch.get(i)));
+            pending.add(new Lookup(batch.get(i), areFew ? matches.iterator() : null));
         }
     }
 
@@ -192,17 +277,11 @@ final class LookupJoinOperator implements Operator {
                     matches.add(match);
                 }
             }
-            join(batch.get(i), matches);
+            pending.add(
+                    new Lookup(
+                            batch.get(i),
+                            (node.access().reverse() ? matches.reversed() : matches).iterator()));
         }
-    }
-
-    private List<@Nullable Object[]> readRanges(@Nullable Object[] row) {
-        List<@Nullable Object[]> matches = new ArrayList<>();
-        reader.start(row);
-        for (KeyValue found = reader.next(); found != null; found = reader.next()) {
-            matches.add(decode(found));
-        }
-        return matches;
     }
 
     private @Nullable Object[] decode(KeyValue found) {
@@ -211,51 +290,10 @@ final class LookupJoinOperator implements Operator {
                 : TableScanOperator.decode(table, node.withKey(), found);
     }
 
-    private void join(@Nullable Object[] row, List<@Nullable Object[]> matches) {
-        boolean matched = false;
-        for (@Nullable Object[] match : matches) {
-            if (!Operators.passes(node.filter(), frame, match)) {
-                continue;
-            }
-            @Nullable Object[] both = Operators.joined(row, match);
-            if (!Operators.passes(node.residual(), frame, both)) {
-                continue;
-            }
-            matched = true;
-            switch (node.kind()) {
-                case INNER, LEFT -> results.add(both);
-                case SEMI -> {
-                    results.add(row);
-                    return;
-                }
-                case ANTI -> {
-                    return;
-                }
-                case RIGHT, FULL -> throw unsupported();
-            }
-        }
-        if (matched) {
-            return;
-        }
-        switch (node.kind()) {
-            case LEFT -> {
-                int width = table.table().columns().size() + (node.withKey() ? 1 : 0);
-                results.add(Arrays.copyOf(row, row.length + width));
-            }
-            case ANTI -> results.add(row);
-            case INNER, SEMI -> {}
-            case RIGHT, FULL -> throw unsupported();
-        }
-    }
-
-    private static InvariantBroken unsupported() {
-        return Check.unreachable("a lookup join keeps no rows of its right side");
-    }
-
     @Override
     public void close() {
         reader.close();
         left.close();
-        results.clear();
+        pending.clear();
     }
 }

@@ -106,6 +106,19 @@ public final class Meter {
         }
     }
 
+    /// The gateway read the first rows of a pushed-down scan itself.
+    ///
+    /// @param continued whether the rest of the scan was counted as a run already
+    void probed(PlanNode.Gather gather, long rows, boolean continued) {
+        for (PlanNode node = gather; !node.inputs().isEmpty(); ) {
+            node = node.inputs().getFirst();
+            Count count = of(node);
+            count.isElsewhere = true;
+            count.runs += continued ? 0 : 1;
+            count.rows += rows;
+        }
+    }
+
     /// Regions left out rows that joins found no use for, by these columns.
     void restricted(PlanNode.Gather gather, List<String> columns) {
         of(gather).restrictedBy = columns;
@@ -155,6 +168,11 @@ public final class Meter {
         @Override
         public void restrict(int slot, JoinKeys keys) {
             inner.restrict(slot, keys);
+        }
+
+        @Override
+        public void expect(int rows) {
+            inner.expect(rows);
         }
 
         @Override

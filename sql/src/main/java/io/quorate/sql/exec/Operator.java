@@ -12,6 +12,10 @@ interface Operator {
     /// leaves them out early.
     default void restrict(int slot, JoinKeys keys) {}
 
+    /// Hints before `open` that probably no more than this many rows, at least one, will be pulled. It sizes
+    /// pages and batches, and never changes the result.
+    default void expect(int rows) {}
+
     @Nullable Object @Nullable [] next();
 
     void close();

@@ -91,8 +91,8 @@ public record PhysicalPlan(
 
     private static @Nullable String indexOf(PlanNode node) {
         return switch (node) {
-            case PlanNode.IndexScan scan -> scan.access().index().name();
-            case PlanNode.LookupJoin join -> join.access().index().name();
+            case PlanNode.IndexScan scan -> scan.access().indexNames();
+            case PlanNode.LookupJoin join -> join.access().indexNames();
             default -> null;
         };
     }

@@ -16,12 +16,9 @@ final class PlanTitles {
             case PlanNode.TableScan scan ->
                     "Seq Scan on " + named(scan.table().table().name(), scan.alias());
             case PlanNode.IndexScan scan ->
-                    (scan.isIndexOnly()
-                                    ? "Index Only Scan using "
-                                    : scan.access().isPoint()
-                                            ? "Index Lookup using "
-                                            : "Index Scan using ")
-                            + scan.access().index().name()
+                    scanType(scan)
+                            + (scan.access().reverse() ? " Backward using " : " using ")
+                            + scan.access().indexNames()
                             + " on "
                             + named(scan.table().table().name(), scan.alias());
             case PlanNode.ViewScan scan ->
@@ -37,7 +34,7 @@ final class PlanTitles {
                     (join.isIndexOnly() ? "Index Only Lookup" : "Index Lookup")
                             + kind(join.kind())
                             + " Join using "
-                            + join.access().index().name()
+                            + join.access().indexNames()
                             + " on "
                             + named(join.table().table().name(), join.alias());
             case PlanNode.LateralJoin join -> "Lateral" + kind(join.kind()) + " Join";
@@ -85,8 +82,9 @@ final class PlanTitles {
         switch (node) {
             case PlanNode.TableScan scan -> relation(all, scan.table(), scan.alias());
             case PlanNode.IndexScan scan -> {
-                all.put("Scan Direction", "Forward");
-                all.put("Index Name", scan.access().index().name());
+                all.put("Node Type", scanType(scan));
+                all.put("Scan Direction", scan.access().reverse() ? "Backward" : "Forward");
+                all.put("Index Name", scan.access().indexNames());
                 relation(all, scan.table(), scan.alias());
             }
             case PlanNode.FunctionScan scan -> all.put("Alias", scan.alias());
@@ -95,7 +93,7 @@ final class PlanTitles {
             case PlanNode.LateralJoin join -> join(all, "Nested Loop", join.kind());
             case PlanNode.LookupJoin join -> {
                 join(all, "Index Lookup Join", join.kind());
-                all.put("Index Name", join.access().index().name());
+                all.put("Index Name", join.access().indexNames());
                 relation(all, join.table(), join.alias());
             }
             case PlanNode.Aggregate aggregate -> aggregate(all, aggregate, "Simple");
@@ -110,6 +108,17 @@ final class PlanTitles {
             default -> {}
         }
         return all;
+    }
+
+    private static String scanType(PlanNode.IndexScan scan) {
+        if (scan.isIndexOnly()) {
+            return "Index Only Scan";
+        }
+        return switch (scan.access().kind()) {
+            case POINTS -> "Index Lookup";
+            case RANGES -> "Index Scan";
+            case UNION -> "Index Union";
+        };
     }
 
     private static void aggregate(

@@ -74,6 +74,11 @@ final class RowOperators {
         }
 
         @Override
+        public void expect(int rows) {
+            input.expect(rows);
+        }
+
+        @Override
         public void open() {
             input.open();
         }
@@ -108,6 +113,11 @@ final class RowOperators {
             if (!Exprs.isVolatile(node.condition().expr())) {
                 input.restrict(slot, keys);
             }
+        }
+
+        @Override
+        public void expect(int rows) {
+            input.expect(rows);
         }
 
         @Override
@@ -149,6 +159,9 @@ final class RowOperators {
         public void open() {
             toSkip = offset(node.offset(), frame);
             toGive = limit(node.limit(), frame);
+            if (toGive < Integer.MAX_VALUE - toSkip) {
+                input.expect((int) Math.max(1, toSkip + toGive));
+            }
             input.open();
         }
 

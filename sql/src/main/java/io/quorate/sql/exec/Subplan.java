@@ -149,6 +149,7 @@ final class Subplan implements Evaluator {
     private Object exists(Frame frame) {
         Operator operator = Operators.create(plan, frame);
         try {
+            operator.expect(1);
             operator.open();
             return operator.next() != null;
         } finally {

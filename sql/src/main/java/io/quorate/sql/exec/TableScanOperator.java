@@ -15,6 +15,7 @@ final class TableScanOperator implements Operator {
     private final PlanNode.TableScan node;
     private final KeyRange range;
     private final Frame frame;
+    private int expectedRows;
     private @Nullable RowCursor cursor;
 
     TableScanOperator(PlanNode.TableScan node, Frame frame) {
@@ -34,8 +35,13 @@ final class TableScanOperator implements Operator {
     }
 
     @Override
+    public void expect(int rows) {
+        expectedRows = rows;
+    }
+
+    @Override
     public void open() {
-        cursor = frame.context().transaction().scan(range, false, 0);
+        cursor = frame.context().transaction().scan(range, false, expectedRows);
     }
 
     @Override

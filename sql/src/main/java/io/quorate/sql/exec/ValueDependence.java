@@ -8,6 +8,8 @@ import io.quorate.sql.catalog.ColumnStatistics.Common;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableStatistics;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,9 @@ final class ValueDependence {
         if (expr.children().stream().noneMatch(ValueDependence::hasParameter)) {
             return false;
         }
+        if (enablesRange(expr, table)) {
+            return true;
+        }
         TableStatistics statistics = table.statistics();
         boolean decides = false;
         for (Expr child : expr.children()) {
@@ -82,6 +87,30 @@ final class ValueDependence {
             }
         }
         return decides;
+    }
+
+    /// Whether an index range can be derived only from the value: from a pattern's prefix, or once a branch like
+    /// `$1 IS NULL` has been folded out of an OR.
+    private static boolean enablesRange(Expr expr, TableDescriptor table) {
+        boolean needsValue =
+                switch (expr) {
+                    case Expr.Or or ->
+                            or.children().stream()
+                                    .anyMatch(branch ->
+                                            hasParameter(branch) && Exprs.isRowless(branch));
+                    case Expr.Call call ->
+                            call.callee().isOperator("~~")
+                                    || call.callee().name().equals("starts_with");
+                    default -> false;
+                };
+        if (!needsValue) {
+            return false;
+        }
+        BitSet slots = Exprs.slots(expr);
+        return table.indexes().stream()
+                .flatMapToInt(index -> Arrays.stream(table.positionsOf(index)))
+                .anyMatch(position ->
+                        slots.get(position) || table.columns().get(position).isHidden());
     }
 
     /// Whether a partial index may be for some values of the column only. Its name is looked for in the text of

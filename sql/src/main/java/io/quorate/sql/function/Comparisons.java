@@ -1,6 +1,5 @@
 package io.quorate.sql.function;
 
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.DateTimes;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlType;
@@ -106,16 +105,26 @@ final class Comparisons {
     }
 
     private static void acrossTypes(Registry registry) {
-        all(registry, "date_%s_timestamp", (c, a, b) -> Long.compare(midnight((Long) a), (Long) b));
-        all(registry, "timestamp_%s_date", (c, a, b) -> Long.compare((Long) a, midnight((Long) b)));
+        all(
+                registry,
+                "date_%s_timestamp",
+                (c, a, b) -> Long.compare(DateTimes.comparedAsTimestamp((Long) a), (Long) b));
+        all(
+                registry,
+                "timestamp_%s_date",
+                (c, a, b) -> Long.compare((Long) a, DateTimes.comparedAsTimestamp((Long) b)));
         all(
                 registry,
                 "date_%s_timestamptz",
-                (c, a, b) -> Long.compare(instant(c, midnight((Long) a)), (Long) b));
+                (c, a, b) ->
+                        Long.compare(
+                                instant(c, DateTimes.comparedAsTimestamp((Long) a)), (Long) b));
         all(
                 registry,
                 "timestamptz_%s_date",
-                (c, a, b) -> Long.compare((Long) a, instant(c, midnight((Long) b))));
+                (c, a, b) ->
+                        Long.compare(
+                                (Long) a, instant(c, DateTimes.comparedAsTimestamp((Long) b))));
         all(
                 registry,
                 "timestamp_%s_timestamptz",
@@ -186,26 +195,7 @@ final class Comparisons {
                 SqlType.FLOAT8, ((Number) left).doubleValue(), ((Number) right).doubleValue());
     }
 
-    /// Beyond the last timestamp a date is above them all.
-    private static long midnight(long days) {
-        if (!DateTimes.isDateFinite(days)) {
-            return days > 0 ? DateTimes.TIMESTAMP_INFINITY : DateTimes.TIMESTAMP_MINUS_INFINITY;
-        }
-        return days > DateTimes.TIMESTAMP_END / DateTimes.MICROS_PER_DAY
-                ? DateTimes.TIMESTAMP_INFINITY - 1
-                : days * DateTimes.MICROS_PER_DAY;
-    }
-
-    /// Of a time too early or too late for a timestamp one that is earlier or later than all.
     private static long instant(CallContext context, long local) {
-        long end = DateTimes.TIMESTAMP_INFINITY - 1;
-        if (local == end) {
-            return end;
-        }
-        try {
-            return DateTimes.toUtc(local, context.format().zone());
-        } catch (QuorateException outOfRange) {
-            return local < 0 ? DateTimes.TIMESTAMP_MINUS_INFINITY + 1 : end;
-        }
+        return DateTimes.comparedAsInstant(local, context.format().zone());
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
-import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -173,10 +172,10 @@ public final class TableRows {
     public IndexEntry entry(IndexDescriptor index, @Nullable Object[] row, ByteSlice rowKey) {
         ByteWriter out = Keys.indexPrefix(table, index);
         boolean hasNull = false;
-        for (int columnId : index.columnIds()) {
-            int position = positionById[columnId];
+        for (int i = 0; i < index.columnIds().size(); i++) {
+            int position = positionById[index.columnIds().get(i)];
             hasNull |= row[position] == null;
-            KeyEncoding.encode(typeAt(position), row[position], out);
+            KeyParts.encode(typeAt(position), index.orders().get(i), row[position], out);
         }
         ByteSlice reference = Keys.withoutPrefix(rowKey);
         boolean unique = index.unique() && !hasNull;
@@ -210,9 +209,10 @@ public final class TableRows {
     public ByteSlice rowKeyOf(IndexDescriptor index, ByteSlice entryKey, ByteSlice entryValue) {
         ByteSlice reference = readReference(index, new ByteReader(entryValue));
         if (reference.isEmpty()) {
-            ByteReader in = new ByteReader(Keys.withoutPrefix(entryKey));
-            for (int columnId : index.columnIds()) {
-                KeyEncoding.decode(typeAt(positionById[columnId]), in);
+            ByteSlice parts = Keys.withoutPrefix(entryKey);
+            ByteReader in = new ByteReader(parts);
+            for (int i = 0; i < index.columnIds().size(); i++) {
+                KeyParts.decode(typeOf(index, i), index.orders().get(i), parts, in);
             }
             reference = in.getRaw(in.remaining());
         }
@@ -275,10 +275,11 @@ public final class TableRows {
     public @Nullable Object[] decodeEntry(IndexDescriptor index, ByteSlice key, ByteSlice value) {
         @Nullable Object[] row = new Object[storedInValue.length];
         boolean[] seen = new boolean[storedInValue.length];
-        ByteReader inKey = new ByteReader(Keys.withoutPrefix(key));
-        for (int columnId : index.columnIds()) {
-            int position = positionById[columnId];
-            Object read = KeyEncoding.decode(typeAt(position), inKey);
+        ByteSlice parts = Keys.withoutPrefix(key);
+        ByteReader inKey = new ByteReader(parts);
+        for (int i = 0; i < index.columnIds().size(); i++) {
+            int position = positionById[index.columnIds().get(i)];
+            Object read = KeyParts.decode(typeAt(position), index.orders().get(i), parts, inKey);
             row[position] = wanted[position] ? read : null;
         }
         ByteReader inValue = new ByteReader(value);
@@ -292,15 +293,14 @@ public final class TableRows {
     public ByteSlice prefix(IndexDescriptor index, @Nullable Object[] firstValues) {
         ByteWriter out = Keys.indexPrefix(table, index);
         for (int i = 0; i < firstValues.length; i++) {
-            SqlType type = typeAt(positionById[index.columnIds().get(i)]);
-            KeyEncoding.encode(type, firstValues[i], out);
+            KeyParts.encode(typeOf(index, i), index.orders().get(i), firstValues[i], out);
         }
         return out.toSlice();
     }
 
-    /// The entries of an index whose first columns have these values.
-    public KeyRange range(IndexDescriptor index, @Nullable Object[] firstValues) {
-        return KeyRange.prefix(prefix(index, firstValues));
+    /// The type of an index's column, counted from 0.
+    public SqlType typeOf(IndexDescriptor index, int column) {
+        return typeAt(positionById[index.columnIds().get(column)]);
     }
 
     /// @param in the key behind its prefix

@@ -28,6 +28,7 @@ import io.quorate.sql.type.SessionFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Objects as the statements that would make them.
@@ -54,8 +55,10 @@ record Definitions(CatalogNames names, SessionFormat format, Binder binder) {
                 + " ON "
                 + tableName(found.table(), pretty)
                 + " USING btree ("
-                + IndexFamily.columns(found.table(), found.part()).stream()
-                        .map(each -> indexed(each, found.table(), pretty))
+                + IntStream.range(0, found.part().orders().size())
+                        .mapToObj(i ->
+                                indexed(all.get(i), found.table(), pretty)
+                                        + found.part().orders().get(i).sql())
                         .collect(Collectors.joining(", "))
                 + ")"
                 + included(found)

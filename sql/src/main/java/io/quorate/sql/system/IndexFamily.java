@@ -70,7 +70,13 @@ final class IndexFamily {
                         .set("indpred", predicate(table, index))
                         .set("indcollation", vector(SqlType.OID, columns, this::collation))
                         .set("indclass", vector(SqlType.OID, columns, this::operatorClass))
-                        .set("indoption", vector(SqlType.INT2, columns, column -> 0));
+                        .set(
+                                "indoption",
+                                SqlArray.vector(
+                                        SqlType.INT2,
+                                        index.orders().stream()
+                                                .map(order -> (long) order.options())
+                                                .toArray()));
             }
         }
     }

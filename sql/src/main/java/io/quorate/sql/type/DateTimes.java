@@ -1,5 +1,6 @@
 package io.quorate.sql.type;
 
+import io.quorate.common.error.QuorateException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -120,6 +121,29 @@ public final class DateTimes {
                     transition.isGap() ? transition.getOffsetBefore() : transition.getOffsetAfter();
         }
         return checkTimestamp(localMicros - offset.getTotalSeconds() * MICROS_PER_SECOND);
+    }
+
+    /// A date's midnight for comparisons: one that is out of range lies above all finite timestamps.
+    public static long comparedAsTimestamp(long days) {
+        if (!isDateFinite(days)) {
+            return days > 0 ? TIMESTAMP_INFINITY : TIMESTAMP_MINUS_INFINITY;
+        }
+        return days > TIMESTAMP_END / MICROS_PER_DAY
+                ? TIMESTAMP_INFINITY - 1
+                : days * MICROS_PER_DAY;
+    }
+
+    /// [#toUtc] for comparisons: a result that is out of range lies beyond all finite instants.
+    public static long comparedAsInstant(long local, ZoneId zone) {
+        long end = TIMESTAMP_INFINITY - 1;
+        if (local == end) {
+            return end;
+        }
+        try {
+            return toUtc(local, zone);
+        } catch (QuorateException outOfRange) {
+            return local < 0 ? TIMESTAMP_MINUS_INFINITY + 1 : end;
+        }
     }
 
     /// East of Greenwich positive.

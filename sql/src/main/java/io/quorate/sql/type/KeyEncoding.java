@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class KeyEncoding {
     public static final int VERSION = 1;
 
-    private static final int VALUE = 0x10;
+    /// The first byte of every value but NULL.
+    public static final int VALUE = 0x10;
+
     private static final int NULL = 0xf0;
     private static final int ELEMENT = 0x02;
     private static final int END = 0x01;

@@ -31,7 +31,10 @@ public final class SampleTables {
                     "CREATE TABLE keyed (id int PRIMARY KEY, a int, c varchar(20), e numeric(8,2),"
                             + " g timestamp)",
                     "CREATE INDEX keyed_a ON keyed (a)",
+                    "CREATE INDEX keyed_ge ON keyed (g DESC NULLS LAST, e NULLS FIRST)",
+                    "CREATE INDEX keyed_c ON keyed (c DESC) INCLUDE (a)",
                     "CREATE TABLE pairs (a int, c text, b smallint, d boolean, PRIMARY KEY (a, c))",
+                    "CREATE INDEX pairs_db ON pairs (d NULLS FIRST, b DESC)",
                     "CREATE TABLE indexed (a int UNIQUE, b smallint, c text, f date)",
                     "CREATE INDEX indexed_bc ON indexed (b, c DESC)",
                     "CREATE INDEX indexed_f ON indexed (f) WHERE b > 2",

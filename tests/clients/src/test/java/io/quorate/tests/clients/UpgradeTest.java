@@ -40,6 +40,7 @@ class UpgradeTest {
                             Files.readAllLines(FIXTURE.resolve("reads.out"), UTF_8));
             enforcesConstraints(second);
             writes(second);
+            oldIndexStaysAscending(first);
             alters(first);
             definitionsAreBound(second);
             repairsIndexWithDuplicates(first);
@@ -100,6 +101,26 @@ class UpgradeTest {
         assertThat(query(connection, "SELECT count(*) FROM note")).containsExactly("2");
         assertThat(query(connection, "SELECT * FROM moods ORDER BY 1"))
                 .containsExactly("calm|2", "happy|1");
+    }
+
+    /// The release accepted DESC and NULLS FIRST, and stored the entries ascending.
+    private static void oldIndexStaysAscending(Connection connection) throws SQLException {
+        assertThat(
+                        query(
+                                connection,
+                                "SELECT indoption FROM pg_index WHERE indexrelid = 'customer_order'::regclass"))
+                .containsExactly("0 0");
+        for (String order :
+                List.of("%s, email", "%s DESC, email DESC", "%s DESC, email NULLS FIRST")) {
+            String sql =
+                    "SELECT level, email FROM customer WHERE %1$s BETWEEN 0 AND 9 ORDER BY "
+                            + order
+                            + " LIMIT 2";
+            assertThat(query(connection, sql.formatted("level")))
+                    .hasSize(2)
+                    .isEqualTo(query(connection, sql.formatted("level + 0")));
+        }
+        execute(connection, "ADMIN CHECK TABLE customer");
     }
 
     private static void alters(Connection connection) throws SQLException {

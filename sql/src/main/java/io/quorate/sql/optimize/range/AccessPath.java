@@ -1,0 +1,149 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.exec.Computed;
+import io.quorate.sql.exec.IndexAccess;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/// One way to read the rows of a table that satisfy a predicate: spans of an index in one direction, or a
+/// union of spans of several indexes.
+public final class AccessPath {
+    private final IndexDescriptor index;
+    private final List<Span> spans;
+    private final List<Expr> conditions;
+    private final List<Expr> implied;
+    private final List<Expr> rest;
+    private final IndexOrder order;
+    private final boolean reverse;
+
+    /// @param implied the predicate of a partial index
+    AccessPath(
+            IndexDescriptor index,
+            List<Span> spans,
+            List<Expr> conditions,
+            List<Expr> implied,
+            List<Expr> rest,
+            IndexOrder order,
+            boolean reverse) {
+        this.index = index;
+        this.spans = spans;
+        this.conditions = conditions;
+        this.implied = implied;
+        this.rest = rest;
+        this.order = order;
+        this.reverse = reverse;
+    }
+
+    /// For a union, the primary index.
+    public IndexDescriptor index() {
+        return index;
+    }
+
+    /// The conjuncts that narrow the scan.
+    public List<Expr> conditions() {
+        return conditions;
+    }
+
+    /// The conjuncts that must still be checked for each row; some may be among [#conditions].
+    public List<Expr> rest() {
+        return rest;
+    }
+
+    /// False if it reads every row of the table, and is useful only for its order.
+    public boolean isConstrained() {
+        return !conditions.isEmpty() || index.isPartial();
+    }
+
+    /// Whether it reads whole keys of one unique index, at most one row per seek.
+    public boolean isPoint() {
+        return !isUnion() && spans.stream().allMatch(Span::isPoint);
+    }
+
+    /// Whether it collects row keys from several indexes before it reads the first row.
+    public boolean isUnion() {
+        return spans.stream().anyMatch(span -> span.index().oid() != index.oid());
+    }
+
+    /// About how many keys or ranges it reads.
+    public int seeks() {
+        return Math.clamp(spans.stream().mapToLong(Span::seeks).sum(), 1, Integer.MAX_VALUE);
+    }
+
+    /// The entries that it reads, as a fraction of the table's rows.
+    public double selectivity(ToDoubleFunction<Expr> estimator) {
+        double sum = 0;
+        for (Span span : spans) {
+            sum += span.columns().isEmpty() ? 1 : estimator.applyAsDouble(span.predicate());
+        }
+        return Math.min(1, sum)
+                * (implied.isEmpty() ? 1 : estimator.applyAsDouble(Exprs.and(implied)));
+    }
+
+    /// The order of its rows, without the columns that the predicate fixes.
+    public List<Order> order() {
+        return order.keys(reverse);
+    }
+
+    /// This path in the direction that yields the order; null if neither does.
+    public @Nullable AccessPath orderedBy(List<Order> wanted) {
+        if (order.satisfies(wanted, reverse)) {
+            return this;
+        }
+        return order.satisfies(wanted, !reverse)
+                ? new AccessPath(index, spans, conditions, implied, rest, order, !reverse)
+                : null;
+    }
+
+    /// As [#orderedBy], for columns of the row that the conjuncts refer to.
+    public @Nullable AccessPath sortedBy(List<SortKey> keys) {
+        return orderedBy(
+                keys.stream()
+                        .map(key ->
+                                new Order(
+                                        new Expr.ColumnRef(key.slot(), key.type()),
+                                        key.descending(),
+                                        key.nullsFirst()))
+                        .toList());
+    }
+
+    /// The path as part of a plan.
+    public IndexAccess access(Function<Expr, Computed> compiler) {
+        // Spans share atoms, whose subqueries are planned and run once.
+        IdentityHashMap<Atom, IndexAccess.Constraint> compiled = new IdentityHashMap<>();
+        Function<Atom, IndexAccess.Constraint> compile =
+                atom ->
+                        new IndexAccess.Constraint(
+                                atom.comparison(),
+                                atom.operands().stream().map(compiler).toList(),
+                                atom.type());
+        List<IndexAccess.Span> planned = new ArrayList<>();
+        for (Span span : spans) {
+            List<List<IndexAccess.Constraint>> columns = new ArrayList<>();
+            for (List<Atom> atoms : span.columns()) {
+                columns.add(
+                        atoms.stream()
+                                .map(atom -> compiled.computeIfAbsent(atom, compile))
+                                .toList());
+            }
+            planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns)));
+        }
+        IndexAccess.Kind kind =
+                isUnion()
+                        ? IndexAccess.Kind.UNION
+                        : isPoint() ? IndexAccess.Kind.POINTS : IndexAccess.Kind.RANGES;
+        return new IndexAccess(index, kind, List.copyOf(planned), reverse, conditions, implied);
+    }
+
+    List<Span> spans() {
+        return spans;
+    }
+}

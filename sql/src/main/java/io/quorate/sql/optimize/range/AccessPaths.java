@@ -1,0 +1,185 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Implication;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Enumerates the ways to read a table through its indexes.
+public final class AccessPaths {
+    private static final int UNION_BRANCHES_MAX = 256;
+
+    /// Chooses the index for a branch of a union: a unique key, else the most columns, else the primary index.
+    private static final Comparator<AccessPath> NARROWNESS =
+            Comparator.comparing(AccessPath::isPoint)
+                    .thenComparingInt(path -> path.spans().getFirst().columns().size())
+                    .thenComparing(path ->
+                            path.spans().getFirst().has(0, atom -> atom.comparison().isDiscrete()))
+                    .thenComparing(path -> path.index().primary());
+
+    private final TableDescriptor table;
+    private final Map<Integer, Expr> expressions = new HashMap<>();
+    private final int firstSlot;
+    private final Predicate<Expr> isGiven;
+
+    private AccessPaths(
+            TableDescriptor table,
+            List<Assignment> hidden,
+            int firstSlot,
+            Predicate<Expr> isGiven) {
+        this.table = table;
+        this.firstSlot = firstSlot;
+        this.isGiven = isGiven;
+        hidden.forEach(
+                each -> expressions.put(each.position(), Exprs.shift(each.value(), firstSlot)));
+    }
+
+    /// One path for each index that holds all matching rows, constrained or not, and a union for each OR whose
+    /// branches need different indexes.
+    ///
+    /// @param hidden the expressions and predicates of the table's indexes, over the table's own row
+    /// @param firstSlot where the table's columns begin in the row that the conjuncts refer to
+    /// @param isGiven whether an expression can be computed before the table is read
+    public static List<AccessPath> of(
+            TableDescriptor table,
+            List<Assignment> hidden,
+            List<Expr> conjuncts,
+            int firstSlot,
+            Predicate<Expr> isGiven) {
+        AccessPaths finder = new AccessPaths(table, hidden, firstSlot, isGiven);
+        List<AccessPath> paths = finder.scans(conjuncts);
+        for (Expr conjunct : conjuncts) {
+            AccessPath union =
+                    conjunct instanceof Expr.Or or && table.indexes().size() > 1
+                            ? finder.union(or, conjuncts)
+                            : null;
+            if (union != null) {
+                paths.add(union);
+            }
+        }
+        return paths;
+    }
+
+    private List<AccessPath> scans(List<Expr> conjuncts) {
+        List<AccessPath> paths = new ArrayList<>();
+        for (IndexDescriptor index : table.indexes()) {
+            Expr predicate =
+                    index.isPartial()
+                            ? expressionAt(table.positionOf(index.predicateId()))
+                            : Expr.Constant.TRUE;
+            List<KeyColumn> columns = columnsOf(index);
+            if (predicate == null
+                    || columns.size() < index.columnIds().size()
+                    || !Implication.holds(conjuncts, predicate)) {
+                continue;
+            }
+            IndexMatcher match =
+                    new IndexMatcher(index, new KeyPredicates(columns, isGiven), conjuncts);
+            List<Expr> implied = Exprs.conjuncts(predicate);
+            List<Expr> rest =
+                    match.rest().stream()
+                            .filter(each -> !Implication.holds(implied, each))
+                            .toList();
+            paths.add(
+                    new AccessPath(
+                            index,
+                            match.spans(),
+                            match.conditions(),
+                            implied,
+                            rest,
+                            orderOf(index, conjuncts),
+                            false));
+        }
+        return paths;
+    }
+
+    /// Null unless every branch has an index, and not all the same one.
+    private @Nullable AccessPath union(Expr.Or or, List<Expr> conjuncts) {
+        List<Expr> branches = branches(or).toList();
+        if (branches.size() > UNION_BRANCHES_MAX) {
+            return null;
+        }
+        List<Span> spans = new ArrayList<>();
+        for (Expr branch : branches) {
+            List<Expr> own = Exprs.conjuncts(branch);
+            List<Expr> all = new ArrayList<>(own);
+            conjuncts.stream().filter(each -> !(each instanceof Expr.Or)).forEach(all::add);
+            AccessPath best =
+                    scans(all).stream()
+                            .filter(path -> !Collections.disjoint(path.conditions(), own))
+                            .max(NARROWNESS)
+                            .orElse(null);
+            if (best == null) {
+                return null;
+            }
+            spans.addAll(best.spans());
+        }
+        if (spans.stream().map(Span::index).distinct().count() < 2) {
+            return null;
+        }
+        return new AccessPath(
+                table.primary(),
+                spans,
+                List.of(or),
+                List.of(),
+                conjuncts,
+                orderOf(table.primary(), conjuncts),
+                false);
+    }
+
+    private static Stream<Expr> branches(Expr predicate) {
+        if (predicate instanceof Expr.Or or) {
+            return or.children().stream().flatMap(AccessPaths::branches);
+        }
+        return KeyPredicates.isNeverTrue(predicate) ? Stream.empty() : Stream.of(predicate);
+    }
+
+    private IndexOrder orderOf(IndexDescriptor index, List<Expr> conjuncts) {
+        List<KeyColumn> columns = columnsOf(index);
+        if (!index.primary()) {
+            columns.addAll(columnsOf(table.primary()));
+        }
+        return new IndexOrder(
+                columns,
+                index.unique() ? index.columnIds().size() : 0,
+                !table.hasHiddenRowId(),
+                conjuncts,
+                isGiven);
+    }
+
+    /// Stops before an expression that the binder did not supply.
+    private List<KeyColumn> columnsOf(IndexDescriptor index) {
+        List<KeyColumn> columns = new ArrayList<>();
+        for (int position : table.positionsOf(index)) {
+            Expr expr = expressionAt(position);
+            if (expr == null) {
+                break;
+            }
+            columns.add(
+                    new KeyColumn(
+                            expr,
+                            table.columns().get(position).notNull(),
+                            index.orders().get(columns.size())));
+        }
+        return columns;
+    }
+
+    private @Nullable Expr expressionAt(int position) {
+        ColumnDescriptor column = table.columns().get(position);
+        return column.isHidden()
+                ? expressions.get(position)
+                : new Expr.ColumnRef(firstSlot + position, column.type());
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+
+/// A comparison of one index column with values that are known before the scan.
+///
+/// @param column its position in the index
+/// @param type of the operands, or of the array's elements
+/// @param source the same as a predicate, for estimates
+record Atom(int column, KeyComparison comparison, List<Expr> operands, SqlType type, Expr source) {
+    private static final int ASSUMED_ELEMENTS = 10;
+
+    /// Whether it leaves the column one value at most.
+    boolean fixesColumn() {
+        return comparison.isDiscrete() && values() == 1;
+    }
+
+    /// About how many values it names.
+    int values() {
+        if (comparison != KeyComparison.ELEMENT) {
+            return Math.max(1, operands.size());
+        }
+        return operands.getFirst() instanceof Expr.Constant(SqlArray array, _)
+                ? Math.max(1, array.size())
+                : ASSUMED_ELEMENTS;
+    }
+}

@@ -1,0 +1,113 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.IndexDescriptor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/// Combines the conjuncts of a predicate into spans of one index. A disjunction multiplies the spans, so it is
+/// taken only if each of its alternatives narrows the scan.
+final class IndexMatcher {
+    private final IndexDescriptor index;
+    private final List<Conjunct> conjuncts = new ArrayList<>();
+    private final List<Span> spans;
+    private List<Term> terms = List.of(Term.TRUE);
+
+    private static final class Conjunct {
+        final Expr expr;
+        final List<Term> alternatives;
+
+        /// How many consecutive terms share one of the alternatives; 0 until it is taken.
+        int stride;
+
+        Conjunct(Expr expr, List<Term> alternatives) {
+            this.expr = expr;
+            this.alternatives = alternatives;
+        }
+
+        Term partOf(int term) {
+            return alternatives.get(term / stride % alternatives.size());
+        }
+    }
+
+    IndexMatcher(IndexDescriptor index, KeyPredicates predicates, List<Expr> exprs) {
+        this.index = index;
+        for (Expr expr : exprs) {
+            Conjunct conjunct = new Conjunct(expr, predicates.terms(expr));
+            conjuncts.add(conjunct);
+            if (conjunct.alternatives.size() == 1) {
+                conjunct.stride = 1;
+                terms = List.of(terms.getFirst().and(conjunct.partOf(0)));
+            }
+        }
+        // One disjunction may supply the leading column that another needs.
+        boolean progress = !Span.of(index, terms.getFirst()).isPoint();
+        while (progress) {
+            progress = false;
+            for (Conjunct conjunct : conjuncts) {
+                progress |= conjunct.stride == 0 && take(conjunct);
+            }
+        }
+        spans = terms.stream().map(term -> Span.of(index, term)).toList();
+    }
+
+    List<Span> spans() {
+        return spans;
+    }
+
+    /// The conjuncts that narrow the scan, in the order of the index's columns.
+    List<Expr> conditions() {
+        return conjuncts.stream()
+                .filter(each ->
+                        each.stride > 0
+                                && anySpan(
+                                        each,
+                                        (span, part) -> part.atoms().stream().anyMatch(span::uses)))
+                .sorted(Comparator.comparingInt(each -> each.partOf(0).atoms().getFirst().column()))
+                .map(each -> each.expr)
+                .toList();
+    }
+
+    /// The conjuncts that a key within the spans may still violate.
+    List<Expr> rest() {
+        return conjuncts.stream()
+                .filter(each ->
+                        each.stride == 0
+                                || anySpan(
+                                        each,
+                                        (span, part) ->
+                                                !part.exact()
+                                                        || !part.atoms().stream()
+                                                                .allMatch(span::uses)))
+                .map(each -> each.expr)
+                .toList();
+    }
+
+    private boolean take(Conjunct disjunction) {
+        List<Term> product = Term.product(disjunction.alternatives, terms);
+        if (product == null) {
+            return false;
+        }
+        for (int i = 0; i < product.size(); i++) {
+            Span span = Span.of(index, product.get(i));
+            if (disjunction.alternatives.get(i / terms.size()).atoms().stream()
+                    .noneMatch(span::uses)) {
+                return false;
+            }
+        }
+        disjunction.stride = terms.size();
+        terms = product;
+        return true;
+    }
+
+    private boolean anySpan(Conjunct conjunct, BiPredicate<Span, Term> test) {
+        for (int i = 0; i < spans.size(); i++) {
+            if (test.test(spans.get(i), conjunct.partOf(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

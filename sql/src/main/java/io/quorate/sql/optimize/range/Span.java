@@ -1,0 +1,67 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.IndexDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The atoms of a term that an index can seek by: single values for its first columns, then perhaps a range
+/// of the next.
+///
+/// @param columns the atoms of each of those columns
+/// @param seeks about how many keys or ranges they make
+record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks) {
+    private static final int COMBINATIONS_MAX = 10_000;
+
+    static Span of(IndexDescriptor index, Term term) {
+        List<List<Atom>> columns = new ArrayList<>();
+        int seeks = 1;
+        while (true) {
+            List<Atom> atoms = new ArrayList<>();
+            int values = 0;
+            for (Atom atom : term.atoms()) {
+                if (atom.column() == columns.size()) {
+                    atoms.add(atom);
+                    if (atom.comparison().isDiscrete() && (values == 0 || atom.values() < values)) {
+                        values = atom.values();
+                    }
+                }
+            }
+            if (atoms.isEmpty()
+                    || (seeks > 1 && values > 1 && (long) seeks * values > COMBINATIONS_MAX)) {
+                break;
+            }
+            columns.add(atoms);
+            if (values == 0) {
+                break;
+            }
+            seeks *= values;
+        }
+        return new Span(index, columns, seeks);
+    }
+
+    boolean uses(Atom atom) {
+        return atom.column() < columns.size();
+    }
+
+    boolean has(int column, Predicate<Atom> test) {
+        return column < columns.size() && columns.get(column).stream().anyMatch(test);
+    }
+
+    /// Whether it names whole keys of a unique index.
+    boolean isPoint() {
+        for (int column = 0; column < index.columnIds().size(); column++) {
+            if (!has(column, atom -> atom.comparison().isEquality())) {
+                return false;
+            }
+        }
+        return index.unique() && !columns.isEmpty();
+    }
+
+    Expr predicate() {
+        return Exprs.and(
+                columns.stream().flatMap(List::stream).map(Atom::source).distinct().toList());
+    }
+}
