@@ -269,13 +269,14 @@ final class FromBinder {
 
     /// Rows under the names of a relation, whose columns are computed from them.
     ///
-    /// @param keySlot where the rows' keys stand, -1 if they do not
+    /// @param keyed the table whose keys follow its columns in the rows, so that they can be locked; else null
     Item named(
             Rel rel,
             Relation relation,
             List<Target.Seen> seen,
             TableExpression.@Nullable TableAlias alias,
-            int keySlot) {
+            @Nullable TableDescriptor keyed) {
+        int keySlot = keyed == null ? -1 : keyed.columns().size();
         List<OutputColumn> outputs = new ArrayList<>();
         for (Target.Seen column : seen) {
             outputs.add(
@@ -302,7 +303,7 @@ final class FromBinder {
         return new Item(
                 rel,
                 List.of(
-                        new Scope.Table(table.alias(), table.schema(), columns, null, keySlot)
+                        new Scope.Table(table.alias(), table.schema(), columns, keyed, keySlot)
                                 .withHidden(
                                         relation instanceof TablePart part
                                                 ? Partitions.hiddenOf(

@@ -67,7 +67,7 @@ record Target(
             List<Expr> all = conditions.stream().map(BoundCheck::condition).toList();
             rel = new Rel.Filter(rel, Exprs.and(all));
         }
-        return from.named(rel, named, columns, alias, withKey ? table.columns().size() : -1);
+        return from.named(rel, named, columns, alias, withKey ? table : null);
     }
 
     /// Where the target's column stands among those that can be named.
