@@ -18,6 +18,7 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.KeyNumbers;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.buffer.WriteHorizon;
 import io.quorate.txn.commit.AbortReason;
 import io.quorate.txn.commit.CommitLimit;
 import io.quorate.txn.commit.CommitOutcome;
@@ -37,6 +38,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,7 @@ final class PercolatorTransaction implements Transaction {
 
     private final MutationBuffer buffer;
     private final LockTable locks = new LockTable();
+    private final LongAdder keysRead = new LongAdder();
 
     /// Keys to be locked at commit, in OPTIMISTIC mode, with the timestamp they were read at.
     private final KeyNumbers noted = new KeyNumbers();
@@ -206,7 +209,7 @@ final class PercolatorTransaction implements Transaction {
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         checkRunning();
         return new SnapshotCursor(
-                reader(), range, reverse, expectedRows, buffer.copy(range, reverse));
+                reader(), range, reverse, expectedRows, buffer.scan(range, reverse));
     }
 
     @Override
@@ -222,9 +225,74 @@ final class PercolatorTransaction implements Transaction {
             Timestamp snapshot = readTimestamp();
             Supplier<Timestamp> source =
                     services.faults().readLatest() ? services.oracle()::next : () -> snapshot;
-            reader = new SnapshotReader(services.calls(), services.resolver(), source);
+            reader = new SnapshotReader(services.calls(), services.resolver(), source, keysRead);
         }
         return reader;
+    }
+
+    @Override
+    public long keysRead() {
+        return keysRead.sum();
+    }
+
+    @Override
+    public View view() {
+        checkRunning();
+        return new CursorView();
+    }
+
+    private final class CursorView implements View {
+        private final Timestamp snapshot = readTimestamp();
+        private final SnapshotReader snapshotReader = reader();
+        private final WriteHorizon horizon = buffer.horizon();
+
+        @Override
+        public void read(Runnable action) {
+            Timestamp outerRead = read;
+            SnapshotReader outerReader = reader;
+            read = snapshot;
+            reader = snapshotReader;
+            buffer.hideSince(horizon.mark());
+            try {
+                action.run();
+            } finally {
+                buffer.hideNothing();
+                read = outerRead;
+                reader = outerReader;
+            }
+        }
+
+        @Override
+        public @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait) {
+            if (buffer.isWrittenSince(key, horizon.mark())) {
+                return null;
+            }
+            // A later statement may have locked a version that the view does not see.
+            boolean refresh =
+                    options.isolation() == Isolation.READ_COMMITTED && locks.forUpdate(key) != null;
+            while (true) {
+                try {
+                    ByteSlice seen = refresh ? get(key) : null;
+                    if (refresh) {
+                        newSnapshot();
+                    }
+                    LockedRow row = PercolatorTransaction.this.lock(List.of(key), wait).getFirst();
+                    ByteSlice value = row.value();
+                    return row.skipped() || value == null
+                            ? null
+                            : new LatestRow(value, refresh && !value.equals(seen));
+                } catch (QuorateException error) {
+                    if (error.code() != ErrorCode.NEWER_ROW) {
+                        throw error;
+                    }
+                    Cancellation.check();
+                    refresh = true;
+                } finally {
+                    read = snapshot;
+                    reader = snapshotReader;
+                }
+            }
+        }
     }
 
     // Locking.
@@ -294,6 +362,7 @@ final class PercolatorTransaction implements Transaction {
                 Check.present(
                         lockFresh(List.of(key), least, true, WaitPolicy.WAIT, null).get(key),
                         "the asked key has a row");
+        keysRead.increment();
         Timestamp lockedAt = locks.forUpdate(key);
         if (lockedAt != null && lockedAt.isAfter(least)) {
             lockedAhead = true;

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a plan. A change is done, whole, by the first call of [#next].
@@ -10,6 +11,12 @@ public interface Execution extends AutoCloseable {
     /// How many rows were inserted, updated or deleted; for a query, returned. Final after the last
     /// row.
     long affectedRows();
+
+    /// Hints how many rows, at least one, are about to be pulled. Has no effect after the first row.
+    void expect(int rows);
+
+    /// Makes FOR UPDATE recheck a concurrently changed row instead of restarting the statement.
+    void lockThrough(Transaction.View view);
 
     @Override
     void close();

@@ -8,6 +8,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.fragment.FragmentCodec;
+import io.quorate.sql.fragment.FragmentPrograms;
 import io.quorate.sql.fragment.FragmentResult;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction.Piece;
@@ -24,6 +25,7 @@ final class Gathering implements AutoCloseable {
     private final Frame frame;
     private final List<SqlType> types;
     private final ProgramCursor pieces;
+    private long keysRead;
     private long rowsRead;
     private long rowsGiven;
 
@@ -61,6 +63,9 @@ final class Gathering implements AutoCloseable {
             fragment = fragment.withLimit(limit + offset < 0 ? Long.MAX_VALUE : limit + offset);
         }
         ByteSlice code = FragmentCodec.write(fragment.withKeyFilters(keyFilters.filters()));
+        if (frame.context().meter() != null) {
+            code = FragmentPrograms.counting(code);
+        }
         ProgramCursor pieces =
                 frame.context()
                         .transaction()
@@ -102,6 +107,7 @@ final class Gathering implements AutoCloseable {
         if (piece == null) {
             return null;
         }
+        keysRead += FragmentResult.keysRead(piece.result());
         FragmentResult result = FragmentResult.read(types, piece.result());
         if (result != null) {
             rowsRead += result.rowsRead();
@@ -116,6 +122,7 @@ final class Gathering implements AutoCloseable {
         Meter meter = frame.context().meter();
         if (meter != null) {
             meter.gathered(node, rowsRead, rowsGiven, pieces.effort());
+            meter.addKeysRead(keysRead);
             meter.restricted(node, keyFilters.columns());
         }
     }

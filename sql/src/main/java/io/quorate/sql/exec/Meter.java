@@ -74,10 +74,25 @@ public final class Meter {
 
     private final LongSupplier clock;
     private final Map<PlanNode, Count> counts = new IdentityHashMap<>();
+    private long keysRead;
+    private boolean hasStages;
 
     /// @param clock in nanoseconds
     public Meter(LongSupplier clock) {
         this.clock = clock;
+    }
+
+    /// Rows and index entries that the regions read for the statement, except for its stages.
+    public long keysRead() {
+        return keysRead;
+    }
+
+    public boolean hasStages() {
+        return hasStages;
+    }
+
+    void addKeysRead(long keys) {
+        keysRead += keys;
     }
 
     /// Of a step that never ran: all zero.
@@ -129,6 +144,7 @@ public final class Meter {
         of(part).stages = effort;
         if (effort.failure() == null) {
             markElsewhere(part.input());
+            hasStages = true;
         }
     }
 

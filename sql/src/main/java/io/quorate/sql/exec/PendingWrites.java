@@ -159,6 +159,11 @@ final class PendingWrites implements Transaction {
     }
 
     @Override
+    public long keysRead() {
+        return transaction.keysRead();
+    }
+
+    @Override
     public long requestBytes() {
         return transaction.requestBytes();
     }

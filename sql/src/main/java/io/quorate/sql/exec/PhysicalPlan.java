@@ -55,6 +55,11 @@ public record PhysicalPlan(
         };
     }
 
+    /// Whether its rows can be computed as they are fetched, with no restart.
+    public boolean canStream() {
+        return !writes() || (kind == Kind.SELECT && RowRecheck.supportsQuery(root));
+    }
+
     /// Whether another plan would be better for other parameters.
     public boolean dependsOnValues() {
         return ValueDependence.in(root);

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// The run of a whole plan.
@@ -18,12 +19,26 @@ final class RootExecution implements Execution {
     private final Frame frame;
     private State state = State.NEW;
     private long returned;
+    private final long keysBefore;
 
     RootExecution(PhysicalPlan plan, ExecutionContext context) {
         this.run = plan.changesInWith() ? Run.ofSeveralChanges(context) : new Run(context);
         this.frame = Frame.ofStatement(run);
         this.root = Operators.create(plan.root(), frame);
         this.plain = Meter.unmeasured(root);
+        this.keysBefore = context.transaction().keysRead();
+    }
+
+    @Override
+    public void expect(int rows) {
+        if (state == State.NEW) {
+            root.expect(rows);
+        }
+    }
+
+    @Override
+    public void lockThrough(Transaction.View view) {
+        run.lockThrough(view);
     }
 
     @Override
@@ -64,6 +79,10 @@ final class RootExecution implements Execution {
         if (state == State.OPEN) {
             root.close();
             frame.close();
+            Meter meter = run.context().meter();
+            if (meter != null) {
+                meter.addKeysRead(run.context().transaction().keysRead() - keysBefore);
+            }
         }
         state = State.DONE;
     }

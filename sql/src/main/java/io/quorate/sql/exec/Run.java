@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.spill.HeldRows;
 import io.quorate.sql.spill.Workspace;
+import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /// The bookkeeping of one run: what is held for it.
@@ -12,6 +13,7 @@ final class Run {
     private final ExecutionContext context;
     private final KeyDuties keyDuties;
     private final @Nullable PendingWrites pending;
+    private Transaction.@Nullable View view;
 
     Run(ExecutionContext context) {
         this(context, new KeyDuties());
@@ -54,6 +56,15 @@ final class Run {
         if (pending != null) {
             pending.write();
         }
+    }
+
+    void lockThrough(Transaction.View cursorView) {
+        view = cursorView;
+    }
+
+    /// Null unless the run is a cursor's.
+    Transaction.@Nullable View view() {
+        return view;
     }
 
     ExecutionContext context() {

@@ -134,6 +134,7 @@ final class ValueDependence {
             case Expr.Call call ->
                     List.of("<", "<=", ">", ">=").stream().anyMatch(call.callee()::isOperator);
             case Expr.InList list -> isSkewed(column);
+            case Expr.RowCompare _ -> true;
             // Much hangs on how many elements there are.
             case Expr.QuantifiedArray any -> true;
             default -> false;

@@ -28,7 +28,15 @@ public final class FragmentPrograms implements RowPrograms {
 
     @Override
     public Run start(ByteSlice program) {
+        if (!program.isEmpty() && program.get(0) == CountingRun.MARKER) {
+            return new CountingRun(new GuardedRun(() -> open(program.slice(1))));
+        }
         return new GuardedRun(() -> open(program));
+    }
+
+    /// The same program, whose results also tell [FragmentResult#keysRead].
+    public static ByteSlice counting(ByteSlice program) {
+        return ByteSlice.of(CountingRun.MARKER).concat(program);
     }
 
     private Run open(ByteSlice program) {

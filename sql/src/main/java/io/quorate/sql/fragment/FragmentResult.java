@@ -34,7 +34,12 @@ public final class FragmentResult {
     /// @return null where the region gave up
     public static @Nullable FragmentResult read(List<SqlType> types, ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
-        if (in.getByte() == GAVE_UP) {
+        int kind = in.getByte();
+        if (kind == CountingRun.MARKER) {
+            in.getVarLong();
+            kind = in.getByte();
+        }
+        if (kind == GAVE_UP) {
             if (in.remaining() > 0) {
                 throw InternalErrors.ofTrace(in.getString());
             }
@@ -47,6 +52,12 @@ public final class FragmentResult {
             columns[i] = ColumnCodec.read(types.get(i), count, in);
         }
         return new FragmentResult(rowsRead, count, columns, in);
+    }
+
+    /// How many rows the region examined for a result; 0 unless the program asked for the count.
+    public static long keysRead(ByteSlice bytes) {
+        ByteReader in = new ByteReader(bytes);
+        return in.getByte() == CountingRun.MARKER ? in.getVarLong() : 0;
     }
 
     /// The result of a run that met a bug.

@@ -2,14 +2,12 @@ package io.quorate.sql.session;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.api.Portal;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.portal.DeclaredCursor;
 import io.quorate.sql.session.portal.NamedPortal;
-import io.quorate.sql.spill.HeldRows;
-import io.quorate.sql.spill.Workspace;
+import io.quorate.sql.spill.HeapSize;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,20 +40,19 @@ final class CursorStatements {
         cursors.requireFree(name);
         StatementHandle statement = session.prepare(text, declare.query(), new ArrayList<>(types));
         session.memory().shareTree(statement);
-        Workspace workspace = session.workspaces().open();
-        HeldRows rows = workspace.holdRows();
-        try (Portal portal = session.portal(statement, values)) {
-            portal.execute(0, rows::add);
-        } catch (RuntimeException | Error broken) {
-            session.workspaces().close(workspace);
-            throw broken;
-        }
+        RowPortal query = session.measured(statement, values, null);
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());
-        cursors.add(
-                new DeclaredCursor(cursors, name, statement, rows, workspace, scrollable),
-                0,
-                declare.hold(),
-                transactions.savepointCount());
+        DeclaredCursor cursor = new DeclaredCursor(cursors, name, statement, query, scrollable);
+        try {
+            query.declare();
+            if (!query.isStable()) {
+                cursor.materialize();
+            }
+        } catch (RuntimeException | Error failure) {
+            cursor.close();
+            throw failure;
+        }
+        cursors.add(cursor, HeapSize.of(values), declare.hold(), transactions.savepointCount());
         return "DECLARE CURSOR";
     }
 

@@ -10,6 +10,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
 import io.quorate.sql.session.portal.BoundPortal;
+import io.quorate.sql.session.portal.DeclaredCursor;
 import io.quorate.sql.session.portal.NamedPortal;
 import io.quorate.sql.session.portal.PortalOwner;
 import io.quorate.sql.spill.Workspace;
@@ -147,6 +148,16 @@ final class Cursors implements PortalOwner {
         closeIf(_ -> true);
     }
 
+    /// Computes the remaining rows of cursors WITH HOLD, while their transaction can still read.
+    void beforeCommit() {
+        for (Entry entry : open.values()) {
+            if (entry.lifetime() == Lifetime.SESSION_IF_COMMITTED
+                    && entry.portal() instanceof DeclaredCursor cursor) {
+                cursor.materialize();
+            }
+        }
+    }
+
     void endTransaction(boolean committed) {
         closeIf(entry ->
                 committed
@@ -176,8 +187,8 @@ final class Cursors implements PortalOwner {
         session.requireUsable((StatementHandle) statement);
     }
 
-    /// A suspended portal reads through the transaction, so it would see the snapshot and the writes of
-    /// a later statement. It is materialized before such a statement starts.
+    /// A suspended portal without its own snapshot would see the writes of a later statement, so it is
+    /// materialized first.
     @Override
     public void starting(Prepared statement) {
         if (open.size() <= 1) {

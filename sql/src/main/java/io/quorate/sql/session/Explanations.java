@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.cache.KnownPlan;
@@ -142,6 +143,10 @@ final class Explanations {
                         });
             }
             plan = portal.plan();
+            Meter measured = Check.present(meter, "ANALYZE has a meter");
+            summary.put(
+                    measured.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
+                    measured.keysRead());
             summary.put("Execution Time", (clock.getAsLong() - planned) / 1e6);
         }
         if (!options.sums()) {

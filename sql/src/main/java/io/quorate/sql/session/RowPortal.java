@@ -4,7 +4,6 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Retry;
-import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.SchemaPin;
@@ -12,6 +11,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.exec.Meter;
 import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.spill.HeldRows;
 import io.quorate.sql.spill.RowSource;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement that reads or changes rows. A query is pulled from as the client asks; a change is
 /// carried out whole, and its rows are handed out afterwards, so that until then it can be run again.
-final class RowPortal implements Portal {
+final class RowPortal implements QueryPortal {
     /// How often a statement runs again before its conflict is the user's.
     private static final int TRIES = 64;
 
@@ -42,6 +42,10 @@ final class RowPortal implements Portal {
     private boolean isBegun;
     private boolean isCommitted;
     private @Nullable Execution query;
+
+    /// What the query reads if it is fetched in parts.
+    private Transaction.@Nullable View view;
+
     private @Nullable RowSource changed;
 
     /// For the run, and for what a change returned.
@@ -84,12 +88,14 @@ final class RowPortal implements Portal {
         boolean isFine = false;
         try {
             if (!isBegun) {
-                begin();
+                begin(rowsMax > 0);
                 isBegun = true;
             }
             if (isCommitted) {
                 // It must not be reported as cancelled any more.
                 Cancellation.ignore(() -> give(rowsMax, sink));
+            } else if (view != null) {
+                view.read(() -> give(rowsMax, sink));
             } else {
                 give(rowsMax, sink);
             }
@@ -100,6 +106,18 @@ final class RowPortal implements Portal {
                 close();
             }
         }
+    }
+
+    @Override
+    public void declare() {
+        session.beginRunning(handle.text());
+        begin(true);
+        isBegun = true;
+    }
+
+    @Override
+    public boolean isStable() {
+        return view != null || query == null;
     }
 
     @Override
@@ -117,7 +135,8 @@ final class RowPortal implements Portal {
         }
     }
 
-    private void begin() {
+    /// @param inParts whether other statements may run before the last row is fetched
+    private void begin(boolean inParts) {
         transactions.requireUsable();
         boolean mayRunAlone = session.takeSyncExpected() && transactions.isFresh();
         services.schemas().refresh();
@@ -127,21 +146,30 @@ final class RowPortal implements Portal {
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + ready.kind() + " in a read-only transaction");
         }
-        if (!ready.writes()) {
-            Admitted admitted = admitInTransaction();
-            calls.beginStatement(admitted.schema());
-            query =
-                    plan().start(
-                                    context(
-                                            admitted.transaction(),
-                                            admitted.schema(),
-                                            newWorkspace()));
+        if (!ready.writes() || (inParts && session.isInBlock() && ready.canStream())) {
+            beginQuery(inParts);
         } else if (mayRunAlone
                 && ready.changedTables().stream().noneMatch(transactions.temporary()::has)) {
             changeAlone();
             isCommitted = true;
         } else {
             changeInTransaction();
+        }
+    }
+
+    private void beginQuery(boolean inParts) {
+        Admitted admitted = admitInTransaction();
+        Transaction.View pinned =
+                inParts && plan().canStream() ? admitted.transaction().view() : null;
+        if (pinned == null && plan().writes()) {
+            changeInTransaction();
+            return;
+        }
+        calls.beginStatement(admitted.schema());
+        query = plan().start(context(admitted.transaction(), admitted.schema(), newWorkspace()));
+        if (pinned != null) {
+            query.lockThrough(pinned);
+            view = pinned;
         }
     }
 
@@ -264,6 +292,9 @@ final class RowPortal implements Portal {
     }
 
     private void give(int rowsMax, RowSink sink) {
+        if (query != null && rowsMax > 0) {
+            query.expect(rowsMax);
+        }
         int left = rowsMax > 0 ? rowsMax : Integer.MAX_VALUE;
         while (left > 0 && !done) {
             @Nullable Object[] row = nextRow();

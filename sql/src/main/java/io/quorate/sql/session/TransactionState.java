@@ -319,6 +319,7 @@ final class TransactionState {
         SchemaTransaction own = changes;
         try {
             if (open != null) {
+                cursors.beforeCommit();
                 checkDeferred(deferred::checkAll);
                 temporary.beforeCommit();
                 if (own != null) {

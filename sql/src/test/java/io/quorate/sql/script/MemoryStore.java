@@ -105,6 +105,28 @@ final class MemoryStore implements TransactionManager {
         }
 
         @Override
+        public View view() {
+            TreeMap<ByteSlice, Optional<ByteSlice>> pinned = new TreeMap<>(writes);
+            return new View() {
+                @Override
+                public void read(Runnable action) {
+                    TreeMap<ByteSlice, Optional<ByteSlice>> all = writes;
+                    writes = pinned;
+                    try {
+                        action.run();
+                    } finally {
+                        writes = all;
+                    }
+                }
+
+                @Override
+                public LatestRow lock(ByteSlice key, WaitPolicy wait) {
+                    return new LatestRow(Check.present(get(key), "the view has the row"), false);
+                }
+            };
+        }
+
+        @Override
         public void restartStatement() {
             throw new UnsupportedOperationException("nothing conflicts here");
         }

@@ -106,6 +106,16 @@ public interface Transaction {
     /// Reads as if the running statement had written nothing yet.
     <T> T beforeStatement(Supplier<T> read);
 
+    /// Captures what reads see now, for a cursor that outlives its statement. Null if the implementation cannot.
+    default @Nullable View view() {
+        return null;
+    }
+
+    /// How many keys the regions were asked for or returned in scans so far, without those of [#run].
+    default long keysRead() {
+        return 0;
+    }
+
     /// Marks the writes so far; the answer is given to [#rollbackTo].
     int savepoint();
 
@@ -142,6 +152,20 @@ public interface Transaction {
     /// Ends it without a trace. Never throws for what the network does: what cannot be cleaned up now
     /// is resolved by whoever meets it.
     void rollback();
+
+    /// A snapshot with the transaction's writes up to one moment. Valid until the transaction ends; writes that
+    /// are rolled back leave it.
+    interface View {
+        /// Runs an action whose reads through the transaction see this view. It must not write.
+        void read(Runnable action);
+
+        /// Inside [#read], locks a row of the view. At READ COMMITTED a newer version is locked and returned, since
+        /// a cursor cannot restart. Null if the row is gone, skipped, or was written by this transaction since.
+        @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait);
+    }
+
+    /// @param changed whether the view has another value
+    record LatestRow(ByteSlice value, boolean changed) {}
 
     record LockedRow(boolean skipped, @Nullable ByteSlice value) {}
 

@@ -9,8 +9,10 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The writes of one transaction until it commits: all of them in a log, so that a statement or everything
@@ -36,6 +38,9 @@ public final class MutationBuffer {
     private final WriteLog log = new WriteLog();
     private final KeyOrder order = new KeyOrder(log);
     private final WriteMemory memory;
+
+    /// Ascending, at most one per mark.
+    private final List<WriteHorizon> horizons = new ArrayList<>(0);
 
     /// Of keys and values in the log.
     private long bytes;
@@ -118,16 +123,16 @@ public final class MutationBuffer {
     }
 
     /// The newest write that is shown, of the same key.
-    private int shown(int write) {
+    private int shown(int write, int mark) {
         int newest = write;
-        while (newest >= hiddenFrom) {
+        while (newest >= mark) {
             newest = log.replaced(newest);
         }
         return newest;
     }
 
     public @Nullable Write get(ByteSlice key) {
-        int write = shown(order.get(key));
+        int write = shown(order.get(key), hiddenFrom);
         return write == WriteLog.NONE ? null : log.get(write);
     }
 
@@ -172,24 +177,59 @@ public final class MutationBuffer {
         return first != WriteLog.NONE && range.contains(log.key(first));
     }
 
-    /// A copy of the writes within a range, in key order or backwards: what a cursor opened now sees,
-    /// whatever is written while it is read.
-    public List<OwnRow> copy(KeyRange range, boolean reverse) {
-        if (range.isEmpty() || isEmpty()) {
-            return List.of();
+    /// The writes within a range as they are now, in key order or backwards, whatever is written meanwhile. Gives
+    /// null after the last.
+    public Supplier<@Nullable OwnRow> scan(KeyRange range, boolean reverse) {
+        return hasWritesIn(range) ? new Scan(range, reverse)::next : () -> null;
+    }
+
+    /// Reads in growing pages, so that a scan that stops early does not pay for all writes.
+    private final class Scan {
+        private static final int PAGE_ROWS_MAX = 4_096;
+
+        private final WriteHorizon horizon = horizon();
+        private final int hiddenAtStart = hiddenFrom;
+        private final boolean reverse;
+        private final ArrayDeque<OwnRow> page = new ArrayDeque<>();
+        private @Nullable KeyRange rest;
+        private int pageRows = 16;
+
+        Scan(KeyRange range, boolean reverse) {
+            this.rest = range;
+            this.reverse = reverse;
         }
-        ByteSlice end = range.end();
-        int from = order.countBelow(range.start());
-        int to = end == null ? order.size() : order.countBelow(end);
-        List<OwnRow> rows = new ArrayList<>(to - from);
-        for (int newest : order.writes(from, to)) {
-            Cancellation.step();
-            int write = shown(newest);
-            if (write != WriteLog.NONE) {
-                rows.add(new OwnRow(log.key(write), log.value(write)));
+
+        @Nullable OwnRow next() {
+            while (page.isEmpty() && rest != null) {
+                rest = fill(rest);
             }
+            return reverse ? page.pollLast() : page.pollFirst();
         }
-        return reverse ? rows.reversed() : rows;
+
+        /// Returns what is left of the range.
+        private @Nullable KeyRange fill(KeyRange range) {
+            ByteSlice end = range.end();
+            int from = order.countBelow(range.start());
+            int to = end == null ? order.size() : order.countBelow(end);
+            int count = Math.min(pageRows, to - from);
+            pageRows = Math.min(PAGE_ROWS_MAX, 2 * pageRows);
+            int[] writes =
+                    reverse ? order.writes(to - count, to) : order.writes(from, from + count);
+            int mark = Math.min(hiddenAtStart, horizon.mark());
+            for (int newest : writes) {
+                Cancellation.step();
+                int write = shown(newest, mark);
+                if (write != WriteLog.NONE) {
+                    page.add(new OwnRow(log.key(write), log.value(write)));
+                }
+            }
+            if (count == to - from) {
+                return null;
+            }
+            return reverse
+                    ? new KeyRange(range.start(), log.key(writes[0]))
+                    : new KeyRange(log.key(writes[count - 1]).successor(), end);
+        }
     }
 
     /// A key that this transaction wrote; a null value means that it deleted it.
@@ -198,6 +238,18 @@ public final class MutationBuffer {
     /// Marks the writes so far, for [#rollbackTo].
     public int mark() {
         return log.size();
+    }
+
+    /// The end of the writes so far.
+    public WriteHorizon horizon() {
+        if (horizons.isEmpty() || horizons.getLast().mark() < mark()) {
+            horizons.add(new WriteHorizon(mark()));
+        }
+        return horizons.getLast();
+    }
+
+    public boolean isWrittenSince(ByteSlice key, int mark) {
+        return order.get(key) >= mark;
     }
 
     /// Takes back everything written since the mark, which stays valid. Later marks are void.
@@ -213,6 +265,11 @@ public final class MutationBuffer {
             }
         }
         log.cut(mark);
+        List<WriteHorizon> passed = new ArrayList<>();
+        while (!horizons.isEmpty() && horizons.getLast().mark() > mark) {
+            passed.add(horizons.removeLast());
+        }
+        passed.forEach(each -> each.moveTo(horizon()));
         Check.that(bytes >= 0 && (bytes > 0 || mark == 0), "the size follows the writes");
     }
 

@@ -11,6 +11,7 @@ import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.buffer.MutationBuffer.OwnRow;
 import io.quorate.txn.read.SnapshotReader.Fetched;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a range in key order or backwards: the snapshot's, fetched in pages over as many regions
@@ -22,8 +23,8 @@ public final class SnapshotCursor implements RowCursor {
 
     private final SnapshotReader reader;
     private final boolean reverse;
-    private final List<OwnRow> own;
-    private int ownAt;
+    private final Supplier<@Nullable OwnRow> own;
+    private @Nullable OwnRow nextOwn;
     private List<KeyValue> page = List.of();
     private int pageAt;
     private int pageRows;
@@ -43,10 +44,11 @@ public final class SnapshotCursor implements RowCursor {
             KeyRange range,
             boolean reverse,
             int expectedRows,
-            List<OwnRow> own) {
+            Supplier<@Nullable OwnRow> own) {
         this.reader = reader;
         this.reverse = reverse;
         this.own = own;
+        this.nextOwn = own.get();
         this.rest = range.isEmpty() ? null : range;
         this.pageRows = expectedRows <= 0 ? FIRST_PAGE_ROWS : Math.min(expectedRows, PAGE_ROWS_MAX);
     }
@@ -55,7 +57,7 @@ public final class SnapshotCursor implements RowCursor {
     public @Nullable KeyValue next() {
         while (true) {
             KeyValue theirs = peekTheirs();
-            OwnRow mine = ownAt < own.size() ? own.get(ownAt) : null;
+            OwnRow mine = nextOwn;
             if (mine == null && theirs == null) {
                 return null;
             }
@@ -64,7 +66,7 @@ public final class SnapshotCursor implements RowCursor {
                 pageAt++;
                 return inOrder(Check.present(theirs, "one of both has a row"));
             }
-            ownAt++;
+            nextOwn = own.get();
             if (order == 0) {
                 pageAt++;
             }
@@ -80,7 +82,7 @@ public final class SnapshotCursor implements RowCursor {
         rest = null;
         page = List.of();
         pageAt = 0;
-        ownAt = own.size();
+        nextOwn = null;
     }
 
     private @Nullable KeyValue peekTheirs() {
@@ -100,7 +102,10 @@ public final class SnapshotCursor implements RowCursor {
                     rest != null && pageRows == PAGE_ROWS_MAX
                             ? reader.pageAhead(rest, reverse, pageRows)
                             : null;
-            pageRows = Math.min(PAGE_ROWS_MAX, pageRows * 2);
+            // A page that a region's border cut short says nothing about the demand.
+            if (page.size() == pageRows || pageRows >= FIRST_PAGE_ROWS) {
+                pageRows = Math.min(PAGE_ROWS_MAX, pageRows * 2);
+            }
         }
         return page.get(pageAt);
     }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -65,13 +66,19 @@ public final class SnapshotReader {
     private final RegionCalls calls;
     private final LockResolver resolver;
     private final Supplier<Timestamp> snapshot;
+    private final LongAdder keysRead;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Replaced under `lock`: parts of one read run side by side.
     private volatile Known learned = new Known(List.of(), List.of());
 
     /// @param snapshot the timestamp to read at; always the same one, but where a fault is being shown
-    public SnapshotReader(RegionCalls calls, LockResolver resolver, Supplier<Timestamp> snapshot) {
+    public SnapshotReader(
+            RegionCalls calls,
+            LockResolver resolver,
+            Supplier<Timestamp> snapshot,
+            LongAdder keysRead) {
+        this.keysRead = keysRead;
         this.calls = calls;
         this.resolver = resolver;
         this.snapshot = snapshot;
@@ -172,6 +179,7 @@ public final class SnapshotReader {
                 continue;
             }
             rows.addAll(page.rows());
+            keysRead.add(page.rows().size());
             ByteSlice resumeAt = page.resumeAt();
             if (resumeAt == null) {
                 return rows;
@@ -208,6 +216,7 @@ public final class SnapshotReader {
                             !reverse,
                             waiting);
             if (rows != null) {
+                keysRead.add(rows.rows().size());
                 return new Page(rows.rows(), rest(range, part, rows.resumeAt(), reverse));
             }
         }
@@ -318,6 +327,7 @@ public final class SnapshotReader {
                 continue;
             }
             int count = values.values().size();
+            keysRead.add(count);
             Check.that(
                     count > 0 && count <= open.size(),
                     "one answer for each key that was read, %d of %d",

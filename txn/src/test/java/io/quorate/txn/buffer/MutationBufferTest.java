@@ -12,12 +12,15 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.buffer.MutationBuffer.OwnRow;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,7 +140,7 @@ class MutationBufferTest {
             String to = "k" + (1_000_000 + random.nextInt(110_000));
             KeyRange range = new KeyRange(ByteSlice.utf8(from), ByteSlice.utf8(to));
             int expected = from.compareTo(to) < 0 ? sorted.subMap(from, to).size() : 0;
-            assertThat(buffer.copy(range, false)).hasSize(expected);
+            assertThat(drain(buffer.scan(range, false))).hasSize(expected);
             assertThat(buffer.hasWritesIn(range)).isEqualTo(expected > 0);
             MutationBuffer.Write found = buffer.get(ByteSlice.utf8(from));
             assertThat(found != null).isEqualTo(model.containsKey(from));
@@ -175,12 +178,37 @@ class MutationBufferTest {
 
     private static Map<String, Optional<String>> rowsOf(MutationBuffer buffer) {
         Map<String, Optional<String>> rows = new TreeMap<>();
-        List<OwnRow> all = buffer.copy(KeyRange.ALL, false);
+        List<OwnRow> all = drain(buffer.scan(KeyRange.ALL, false));
         all.forEach(row ->
                 rows.put(
                         row.key().toUtf8(),
                         Optional.ofNullable(row.value()).map(ByteSlice::toUtf8)));
-        assertThat(buffer.copy(KeyRange.ALL, true)).isEqualTo(all.reversed());
+        assertThat(drain(buffer.scan(KeyRange.ALL, true))).isEqualTo(all.reversed());
         return rows;
+    }
+
+    @Test
+    void scansIgnoreWritesThatReplaceRolledBackOnes() {
+        MutationBuffer buffer = new MutationBuffer(new WriteMemory(1L << 30));
+        List<OwnRow> kept = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            kept.add(new OwnRow(ByteSlice.of(1, i), ByteSlice.of(i)));
+            buffer.put(ByteSlice.of(1, i), ByteSlice.of(i), null, Timestamp.MAX);
+        }
+        int mark = buffer.mark();
+        buffer.put(ByteSlice.of(2), ByteSlice.of(0), null, Timestamp.MAX);
+        Supplier<OwnRow> forward = buffer.scan(KeyRange.ALL, false);
+        Supplier<OwnRow> backward = buffer.scan(KeyRange.ALL, true);
+        buffer.rollbackTo(mark);
+        for (OwnRow row : kept) {
+            buffer.put(row.key(), null, null, Timestamp.MAX);
+            buffer.put(row.key().successor(), row.value(), null, Timestamp.MAX);
+        }
+        assertThat(drain(forward)).isEqualTo(kept);
+        assertThat(drain(backward)).isEqualTo(kept.reversed());
+    }
+
+    private static List<OwnRow> drain(Supplier<OwnRow> scan) {
+        return Stream.generate(scan).takeWhile(Objects::nonNull).toList();
     }
 }

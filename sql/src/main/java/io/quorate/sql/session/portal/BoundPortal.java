@@ -1,7 +1,6 @@
 package io.quorate.sql.session.portal;
 
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
@@ -79,9 +78,12 @@ public final class BoundPortal extends NamedPortal {
     }
 
     /// Computes a suspended portal's remaining rows now, before the state that it reads changes. They
-    /// spill to disk beyond `work_mem`. An error among them is raised when the client reaches it.
+    /// spill to disk beyond `work_mem`. An error among them is raised when the client reaches it. Does nothing
+    /// for a query that keeps its own snapshot.
     public void materialize() {
-        if (state != State.SUSPENDED || remainder != null) {
+        if (state != State.SUSPENDED
+                || remainder != null
+                || (source instanceof QueryPortal query && query.isStable())) {
             return;
         }
         state = State.NOT_RUNNABLE;
@@ -151,11 +153,5 @@ public final class BoundPortal extends NamedPortal {
             sink.row(row);
         }
         return new Outcome.Suspended();
-    }
-
-    private QuorateException notRunnable() {
-        return new QuorateException(
-                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                "portal \"" + name() + "\" cannot be run");
     }
 }

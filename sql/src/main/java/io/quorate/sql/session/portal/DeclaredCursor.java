@@ -6,27 +6,38 @@ import io.quorate.sql.api.Prepared;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
 import io.quorate.sql.spill.HeldRows;
 import io.quorate.sql.spill.Workspace;
+import org.jspecify.annotations.Nullable;
 
-/// A cursor made by DECLARE. Its query has run to the end; the rows are held in memory or on disk.
+/// A cursor made by DECLARE. It computes rows as they are fetched. A scrollable one also keeps them, in
+/// memory or on disk.
 public final class DeclaredCursor extends NamedPortal {
+    /// Beyond any row, and safe to add to a position.
+    private static final long DISTANCE_MAX = Long.MAX_VALUE / 2;
+
+    private final Portal source;
+
+    /// The last of the computed rows: all of them if the cursor is scrollable.
     private final HeldRows rows;
+
     private final Workspace workspace;
     private final boolean scrollable;
 
     /// 0 before the first row, the number of rows plus one after the last.
     private long position;
 
-    /// @param workspace holds the rows; closed with the cursor
+    private long computed;
+    private boolean exhausted;
+    private boolean failed;
+
+    /// The row at `position`, if there is one.
+    private @Nullable Object @Nullable [] current;
+
     public DeclaredCursor(
-            PortalOwner owner,
-            String name,
-            Prepared query,
-            HeldRows rows,
-            Workspace workspace,
-            boolean scrollable) {
+            PortalOwner owner, String name, Prepared query, Portal source, boolean scrollable) {
         super(owner, name, query);
-        this.rows = rows;
-        this.workspace = workspace;
+        this.source = source;
+        this.workspace = owner.openWorkspace();
+        this.rows = workspace.holdRows();
         this.scrollable = scrollable;
     }
 
@@ -40,11 +51,16 @@ public final class DeclaredCursor extends NamedPortal {
 
     @Override
     public Portal fetch(Fetch fetch) {
-        long count = Math.clamp(fetch.count(), -rows.size() - 1, rows.size() + 1);
+        long count = Math.clamp(fetch.count(), -DISTANCE_MAX, DISTANCE_MAX);
         return switch (fetch.direction()) {
             case FORWARD -> scan(count, fetch.move());
             case BACKWARD -> scan(-count, fetch.move());
-            case ABSOLUTE -> jump(count < 0 ? rows.size() + 1 + count : count, fetch.move());
+            case ABSOLUTE -> {
+                if (count < 0) {
+                    materialize();
+                }
+                yield jump(count < 0 ? computed + 1 + count : count, fetch.move());
+            }
             case RELATIVE -> jump(position + count, fetch.move());
         };
     }
@@ -56,14 +72,27 @@ public final class DeclaredCursor extends NamedPortal {
 
     @Override
     void release() {
+        source.close();
         owner.closeWorkspace(workspace);
+    }
+
+    /// Computes and keeps the remaining rows. A cursor that has failed stays so.
+    public void materialize() {
+        if (!exhausted && !failed) {
+            compute(0, rows::add);
+        }
     }
 
     private Portal jump(long target, boolean move) {
         if (target < position && !scrollable) {
             throw forwardOnly();
         }
-        position = Math.clamp(target, 0, rows.size() + 1);
+        if (target > computed && !exhausted) {
+            position = computed;
+            read(1, target - position, _ -> {});
+        } else {
+            moveTo(target);
+        }
         return scan(0, move);
     }
 
@@ -80,14 +109,74 @@ public final class DeclaredCursor extends NamedPortal {
     }
 
     private long read(int step, long rowsMax, RowSink sink) {
-        for (long read = 0; read < rowsMax; read++) {
-            position = Math.clamp(position + step, 0, rows.size() + 1);
-            if (position == 0 || position > rows.size()) {
-                return read;
-            }
-            Cancellation.step();
-            sink.row(rows.get(position - 1));
+        if (failed) {
+            throw notRunnable();
         }
-        return rowsMax;
+        long read = 0;
+        while (read < rowsMax) {
+            if (step > 0 && position == computed && !exhausted) {
+                read += stream(rowsMax - read, sink);
+                continue;
+            }
+            moveTo(position + step);
+            if (current == null) {
+                break;
+            }
+            sink.row(current);
+            Cancellation.step();
+            read++;
+        }
+        return read;
+    }
+
+    private long stream(long rowsMax, RowSink sink) {
+        long before = position;
+        compute(
+                Math.clamp(rowsMax, 1, Integer.MAX_VALUE),
+                row -> {
+                    if (scrollable) {
+                        rows.add(row);
+                    }
+                    current = row;
+                    position++;
+                    sink.row(row);
+                });
+        return position - before;
+    }
+
+    private void moveTo(long target) {
+        if (failed) {
+            throw notRunnable();
+        }
+        if (target == position) {
+            return;
+        }
+        if (rows.isOnDisk()) {
+            // A spill file cannot be appended to once it has been read.
+            materialize();
+        }
+        position = Math.clamp(target, 0, computed + 1);
+        current =
+                position == 0 || position > computed
+                        ? null
+                        : rows.get(position - 1 - (computed - rows.size()));
+    }
+
+    private void compute(int rowsMax, RowSink sink) {
+        failed = true;
+        Outcome outcome =
+                source.execute(
+                        rowsMax,
+                        row -> {
+                            computed++;
+                            sink.row(row);
+                        });
+        exhausted = outcome instanceof Outcome.Complete;
+        if (exhausted) {
+            source.close();
+        } else {
+            owner.suspended(name());
+        }
+        failed = false;
     }
 }

@@ -69,6 +69,12 @@ public abstract sealed class NamedPortal implements Portal permits BoundPortal, 
         }
     }
 
+    QuorateException notRunnable() {
+        return new QuorateException(
+                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "portal \"" + name + "\" cannot be run");
+    }
+
     static QuorateException forwardOnly() {
         return new QuorateException(
                         ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward")

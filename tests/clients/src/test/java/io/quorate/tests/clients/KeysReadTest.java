@@ -1,0 +1,179 @@
+package io.quorate.tests.clients;
+
+import static io.quorate.tests.clients.Rows.execute;
+import static io.quorate.tests.clients.Rows.query;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// The statements of `access-paths.txt` read few keys of split tables, and answer as on copies without indexes.
+@ExtendWith(ClusterExtension.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class KeysReadTest {
+    private static final Pattern VALUE = Pattern.compile("\\{(.*?)}");
+
+    /// After so many runs a prepared statement may switch to its generic plan.
+    private static final int CUSTOM_PLANS = 5;
+
+    private static final String OWN_WRITES =
+            """
+            DELETE FROM ev WHERE id IN (1, 3000);
+            UPDATE ev SET pad = 'own' WHERE id IN (5, 600, 1441);
+            INSERT INTO ev VALUES (3001, 5, '2024-01-02 00:05:30', 'own', 'done', NULL, '');
+            UPDATE pair SET b = 300, v = 1200, t = 'K277x' WHERE a = 3 AND b = 0
+            """;
+
+    private Connection indexed;
+    private Connection plain;
+
+    @BeforeAll
+    void createTables(TestCluster cluster) throws SQLException {
+        indexed = cluster.connect(Map.of("currentSchema", "keys_indexed"));
+        plain = cluster.connect(Map.of("currentSchema", "keys_plain"));
+        execute(
+                indexed,
+                """
+                SET TimeZone = 'UTC';
+                CREATE SCHEMA keys_indexed;
+                CREATE TABLE usr (id int PRIMARY KEY, name text NOT NULL);
+                CREATE TABLE ev (id bigint PRIMARY KEY, usr int NOT NULL, at timestamptz NOT NULL,
+                    code varchar(20) NOT NULL, state text NOT NULL, ref int, pad text);
+                CREATE TABLE pair (a int, b int, v int, t text, pad text, PRIMARY KEY (a, b));
+                CREATE INDEX ON ev (at, id);
+                CREATE INDEX ON ev (usr, at);
+                CREATE UNIQUE INDEX ON ev (code);
+                CREATE INDEX ON ev (ref);
+                CREATE INDEX ON ev (id) WHERE state = 'new';
+                CREATE INDEX ON pair (a, v DESC);
+                CREATE INDEX ON pair (t text_pattern_ops);
+                CREATE INDEX ON pair (lower(t))
+                """,
+                "INSERT INTO usr SELECT g, 'u' || g FROM generate_series(1, 200) g",
+                """
+                INSERT INTO ev SELECT g, g % 200 + 1, timestamptz '2024-01-01' + g * interval '1 minute',
+                    'c' || lpad(g::text, 6, '0'), CASE WHEN g % 500 = 0 THEN 'new' ELSE 'done' END,
+                    nullif(g % 600, 0), 'x' FROM generate_series(1, 3000) g
+                """,
+                "INSERT INTO pair SELECT g / 300, g % 300, g, 'K' || g FROM generate_series(0, 2999) g",
+                "ALTER TABLE ev SPLIT AT (4), (1505), (2995)",
+                "ALTER TABLE ev SPLIT AT RANDOM 1 SEED 1",
+                "ALTER TABLE pair SPLIT AT RANDOM 1 SEED 2",
+                "ANALYZE usr, ev, pair");
+        execute(
+                plain,
+                """
+                SET TimeZone = 'UTC';
+                CREATE SCHEMA keys_plain;
+                CREATE TABLE usr AS SELECT * FROM keys_indexed.usr;
+                CREATE TABLE ev AS SELECT * FROM keys_indexed.ev;
+                CREATE TABLE pair AS SELECT * FROM keys_indexed.pair
+                """);
+    }
+
+    @AfterAll
+    void dropTables() throws SQLException {
+        plain.close();
+        execute(indexed, "DROP SCHEMA keys_indexed, keys_plain CASCADE");
+        indexed.close();
+    }
+
+    @Test
+    void rowsThatRegionsFilterOutAreCounted() throws SQLException {
+        assertThat(keysRead("SELECT id FROM ev WHERE pad = 'none'")).isBetween(3000L, 3010L);
+        assertThat(keysRead("SELECT count(pad) FROM ev")).isBetween(3000L, 3010L);
+        assertThat(keysRead("SELECT * FROM ev WHERE code = 'c000777'")).isEqualTo(2);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> statementsReadWhatTheyNeed() throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources/access-paths.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" \\| ", 2))
+                .map(parts ->
+                        DynamicTest.dynamicTest(
+                                parts[1],
+                                () -> check(parts[1], 2 * Long.parseLong(parts[0]) + 64)));
+    }
+
+    private void check(String line, long keysMax) throws SQLException {
+        List<String> forms =
+                line.startsWith("SELECT")
+                        ? List.of(line)
+                        : List.of(
+                                "SELECT * FROM " + line,
+                                "SELECT * FROM " + line + " FOR UPDATE",
+                                "UPDATE "
+                                        + line.replaceFirst(" ", " SET pad = pad ")
+                                        + " RETURNING *",
+                                "DELETE FROM " + line + " RETURNING *");
+        for (String writes : List.of("", OWN_WRITES)) {
+            try {
+                execute(plain, "BEGIN", writes);
+                execute(indexed, "BEGIN", writes, "SAVEPOINT s");
+                List<String> expected = query(plain, withLiterals(forms.getFirst()));
+                for (String form : forms) {
+                    for (String sql : List.of(withLiterals(form), prepared(form))) {
+                        assertThat(keysRead(sql))
+                                .as("%s%s: %s", writes, form, sql)
+                                .isLessThanOrEqualTo(keysMax);
+                        execute(indexed, "ROLLBACK TO s");
+                        List<String> rows = query(indexed, sql);
+                        if (form.matches(".*ORDER BY[^)]*")) {
+                            assertThat(rows).as(form).isEqualTo(expected);
+                        } else {
+                            assertThat(rows).as(form).containsExactlyInAnyOrderElementsOf(expected);
+                        }
+                        execute(indexed, "ROLLBACK TO s");
+                    }
+                }
+            } finally {
+                execute(plain, "ROLLBACK");
+                execute(indexed, "ROLLBACK");
+            }
+        }
+    }
+
+    private static String withLiterals(String form) {
+        return VALUE.matcher(form).replaceAll("$1");
+    }
+
+    /// Prepares the statement, lets it settle on a plan, and returns its EXECUTE.
+    private String prepared(String form) throws SQLException {
+        List<String> values =
+                VALUE.matcher(form).results().map(value -> value.group(1)).distinct().toList();
+        execute(
+                indexed,
+                "DEALLOCATE ALL",
+                "PREPARE p AS "
+                        + VALUE.matcher(form)
+                                .replaceAll(value -> "\\$" + (values.indexOf(value.group(1)) + 1)));
+        String run =
+                values.isEmpty() ? "EXECUTE p" : "EXECUTE p (" + String.join(", ", values) + ")";
+        execute(indexed, ("EXPLAIN " + run + ";").repeat(CUSTOM_PLANS));
+        return run;
+    }
+
+    private long keysRead(String sql) throws SQLException {
+        String prefix = "Keys Read: ";
+        return query(indexed, "EXPLAIN ANALYZE " + sql).stream()
+                .filter(line -> line.startsWith(prefix))
+                .mapToLong(line -> Long.parseLong(line.substring(prefix.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+}
