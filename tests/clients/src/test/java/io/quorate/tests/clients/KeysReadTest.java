@@ -97,6 +97,12 @@ class KeysReadTest {
         assertThat(keysRead("SELECT id FROM ev WHERE pad = 'none'")).isBetween(3000L, 3010L);
         assertThat(keysRead("SELECT count(pad) FROM ev")).isBetween(3000L, 3010L);
         assertThat(keysRead("SELECT * FROM ev WHERE code = 'c000777'")).isEqualTo(2);
+        assertThat(
+                        query(
+                                        indexed,
+                                        "EXPLAIN (ANALYZE, FORMAT JSON) SELECT * FROM ev WHERE id = 7")
+                                .getFirst())
+                .contains("\"Keys Read\": 1,");
     }
 
     @TestFactory

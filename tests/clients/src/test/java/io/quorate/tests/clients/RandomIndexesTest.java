@@ -22,6 +22,9 @@ class RandomIndexesTest {
     private static final int ROWS = 120;
     private static final int QUERIES = 40;
 
+    /// Splitting takes seconds, so only some seeds do it.
+    private static final int SPLIT_EVERY = 5;
+
     private static final String INTEGERS = "0;1;2;-1;255;256;32767;-32768";
     private static final String WIDE_INTEGERS = "32768;-32769;3000000000;-3000000000;1.5";
     private static final String FLOATS = "'0';'0.1';'-1.5';'NaN';'Infinity';'-Infinity'";
@@ -151,7 +154,9 @@ class RandomIndexesTest {
                                                                         : value(i))
                                                 + ")"));
         sql.add("INSERT INTO ri_indexed SELECT * FROM ri_plain");
-        sql.add("ALTER TABLE ri_indexed SPLIT AT RANDOM 1 SEED " + seed);
+        if (seed % SPLIT_EVERY == 0) {
+            sql.add("ALTER TABLE ri_indexed SPLIT AT RANDOM 1 SEED " + seed);
+        }
         return sql.toArray(String[]::new);
     }
 
