@@ -78,7 +78,7 @@ final class Explainer {
                     filter(scan.filter(), names(scan.table(), scan.alias()), subplans);
             case PlanNode.IndexScan scan -> {
                 List<String> names = names(scan.table(), scan.alias());
-                line("Index Cond", conditions(scan.access(), names));
+                line("Index Cond", conditions(scan.access(), names, subplans));
                 filter(scan.filter(), names, subplans);
             }
             case PlanNode.ViewScan scan -> filter(scan.filter(), names(scan), subplans);
@@ -93,7 +93,7 @@ final class Explainer {
                 List<String> inner = names(join.table(), join.alias());
                 List<String> both = new ArrayList<>(names(join.input()));
                 both.addAll(inner);
-                line("Index Cond", conditions(join.access(), both));
+                line("Index Cond", conditions(join.access(), both, subplans));
                 filter(join.filter(), inner, subplans);
                 text(join.residual(), "Join Filter", both, subplans);
             }
@@ -207,8 +207,18 @@ final class Explainer {
         }
     }
 
-    private static String conditions(IndexAccess access, List<String> names) {
-        return ExprText.of(Exprs.and(access.conditions()), names).replaceFirst("^true$", "");
+    private String conditions(IndexAccess access, List<String> names, List<Subplan> subplans) {
+        access.spans().stream()
+                .flatMap(span -> span.columns().stream())
+                .flatMap(List::stream)
+                .flatMap(constraint -> constraint.operands().stream())
+                .distinct()
+                .forEach(operand -> register(operand, subplans));
+        return ExprText.of(
+                        Exprs.and(access.conditions()),
+                        names,
+                        subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"))
+                .replaceFirst("^true$", "");
     }
 
     private static List<String> sortKeys(List<SortKey> keys, List<String> names) {

@@ -28,6 +28,9 @@ final class ValueDependence {
                 switch (node) {
                     case PlanNode.TableScan scan ->
                             in(scan.table().table(), conditions(scan.filter()));
+                    case PlanNode.Filter filter
+                            when filter.input() instanceof PlanNode.Gather gather ->
+                            in(gather.scan().table().table(), conditions(filter.condition()));
                     case PlanNode.IndexScan scan ->
                             in(scan.table().table(), conditions(scan.filter()))
                                     || (!scan.access().isPoint()

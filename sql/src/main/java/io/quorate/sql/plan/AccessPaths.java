@@ -1,5 +1,6 @@
 package io.quorate.sql.plan;
 
+import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
@@ -53,14 +54,27 @@ final class AccessPaths {
             int firstSlot,
             Predicate<Expr> isGiven,
             double tableRows) {
+        return cheapest(table, hidden, conditions, firstSlot, isGiven, tableRows, List.of());
+    }
+
+    /// @param order if not empty, the result is the cheapest path with this order, even if it reads all rows
+    @Nullable Path cheapest(
+            TableDescriptor table,
+            List<Assignment> hidden,
+            List<Expr> conditions,
+            int firstSlot,
+            Predicate<Expr> isGiven,
+            double tableRows,
+            List<Order> order) {
         Selectivity selectivity = new Selectivity(KnownColumns.of(table, firstSlot));
         AccessPath best = null;
         double bestRows = 0;
         double bestCost = 0;
-        for (AccessPath path :
+        for (AccessPath candidate :
                 io.quorate.sql.optimize.range.AccessPaths.of(
                         table, hidden, conditions, firstSlot, isGiven)) {
-            if (!path.isConstrained()) {
+            AccessPath path = order.isEmpty() ? candidate : candidate.orderedBy(order);
+            if (path == null || (order.isEmpty() && !path.isConstrained())) {
                 continue;
             }
             double rows =
@@ -78,7 +92,7 @@ final class AccessPaths {
                 bestCost = cost;
             }
         }
-        return best == null || (bestCost >= tableRows && !best.isPoint())
+        return best == null || (order.isEmpty() && bestCost >= tableRows && !best.isPoint())
                 ? null
                 : new Path(best.access(compiler::compile), best.rest(), bestRows, bestCost);
     }

@@ -39,6 +39,7 @@ record ColumnShares(ColumnStatistics known, SqlType type) {
                     "right",
                     "round",
                     "rtrim",
+                    "starts_with",
                     "substr",
                     "substring",
                     "trunc",

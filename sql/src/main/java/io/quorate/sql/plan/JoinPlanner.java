@@ -128,7 +128,7 @@ final class JoinPlanner {
     }
 
     /// The wanted columns of one side, counted from its first.
-    private static @Nullable BitSet part(@Nullable BitSet wanted, int firstSlot, int width) {
+    static @Nullable BitSet part(@Nullable BitSet wanted, int firstSlot, int width) {
         return wanted == null ? null : wanted.get(firstSlot, firstSlot + width);
     }
 
@@ -144,7 +144,7 @@ final class JoinPlanner {
         }
     }
 
-    private static Rel filtered(Rel rel, List<Expr> conditions) {
+    static Rel filtered(Rel rel, List<Expr> conditions) {
         if (conditions.isEmpty()) {
             return rel;
         }
@@ -232,7 +232,7 @@ final class JoinPlanner {
                 conditions.add(Exprs.mapSlots(condition, both::slotOf));
             }
         }
-        return lookup(JoinKind.INNER, left.node(), base, left.width(), conditions) != null;
+        return lookup(JoinKind.INNER, left.node(), base, left.width(), conditions, false) != null;
     }
 
     private PlanNode planOuter(Rel.Join join, @Nullable BitSet wanted) {
@@ -259,15 +259,73 @@ final class JoinPlanner {
         Rel right = filtered(join.right(), rightOnly);
         BitSet read = PhysicalPlanner.and(wanted, Exprs.slots(join.condition()));
         BitSet readOfRight = part(read, leftWidth, rightWidth);
-        return pair(
-                join.kind(),
-                planner.plan(join.left(), part(read, 0, leftWidth)),
-                planner.plan(right, readOfRight),
-                new JoinPart.Base(right, readOfRight),
-                leftWidth,
-                rightWidth,
-                conditions,
-                new Selectivity(KnownColumns.of(join.left(), join.right())));
+        JoinPart.Base outer = new JoinPart.Base(join.left(), part(read, 0, leftWidth));
+        PlanNode leftPlan = planner.plan(outer.rel(), outer.read());
+        PlanNode rightPlan = planner.plan(right, readOfRight);
+        PlanNode asWritten =
+                pair(
+                        join.kind(),
+                        leftPlan,
+                        rightPlan,
+                        new JoinPart.Base(right, readOfRight),
+                        leftWidth,
+                        rightWidth,
+                        conditions,
+                        new Selectivity(KnownColumns.of(join.left(), join.right())));
+        PlanNode commuted =
+                join.kind() == JoinKind.SEMI && planner.uses(PlannerRule.COMMUTE_SEMI_JOINS)
+                        ? commutedSemiJoin(outer, rightPlan, conditions)
+                        : null;
+        PlanCost cost = new PlanCost(planner.statistics());
+        return commuted != null && cost.of(commuted) < cost.of(asWritten) ? commuted : asWritten;
+    }
+
+    /// A semi-join as lookups of the subquery's distinct keys in the outer table. Every condition must be
+    /// an equality within one type family, so that no outer row matches two keys; else null.
+    private @Nullable PlanNode commutedSemiJoin(
+            JoinPart.Base outer, PlanNode subquery, List<Expr> conditions) {
+        List<SqlType> types = outer.rel().types();
+        int keyCount = conditions.size();
+        List<Expr> keys = new ArrayList<>();
+        List<Integer> keySlots = new ArrayList<>();
+        List<Expr> equalities = new ArrayList<>();
+        for (Expr condition : conditions) {
+            if (!(condition instanceof Expr.Call call)
+                    || !call.callee().isOperator("=")
+                    || Exprs.isVolatile(call)
+                    || Exprs.containsSubquery(call)) {
+                return null;
+            }
+            boolean outerFirst = isOn(call.children().getFirst(), 0, types.size());
+            Expr column = call.children().get(outerFirst ? 0 : 1);
+            Expr key = call.children().get(outerFirst ? 1 : 0);
+            if (!isOn(column, 0, types.size())
+                    || !isOn(key, types.size(), Integer.MAX_VALUE)
+                    || AccessPaths.family(column.type()) != AccessPaths.family(key.type())
+                    || Datums.commonHashType(column.type(), key.type()) == null) {
+                return null;
+            }
+            List<Expr> operands =
+                    List.of(
+                            Exprs.shift(column, keyCount),
+                            new Expr.ColumnRef(keys.size(), key.type()));
+            equalities.add(call.withChildren(outerFirst ? operands : operands.reversed()));
+            keySlots.add(keys.size());
+            keys.add(Exprs.shift(key, -types.size()));
+        }
+        PlanNode distinct =
+                new PlanNode.Distinct(
+                        new PlanNode.Project(subquery, compiler.compileAll(keys), subquery.rows()),
+                        keySlots,
+                        keys.stream().map(Expr::type).toList(),
+                        subquery.rows());
+        PlanNode lookup = lookup(JoinKind.INNER, distinct, outer, keyCount, equalities, false);
+        if (lookup == null) {
+            return null;
+        }
+        List<Expr> columns = new ArrayList<>();
+        types.forEach(type -> columns.add(new Expr.ColumnRef(keyCount + columns.size(), type)));
+        return new PlanNode.Project(lookup, compiler.compileAll(columns), lookup.rows());
     }
 
     /// @param conditions over the left row followed by the right one
@@ -282,7 +340,7 @@ final class JoinPlanner {
             List<Expr> conditions,
             Selectivity selectivity) {
         if (rightBase != null) {
-            PlanNode lookup = lookup(kind, left, rightBase, leftWidth, conditions);
+            PlanNode lookup = lookup(kind, left, rightBase, leftWidth, conditions, false);
             if (lookup != null) {
                 return lookup;
             }
@@ -382,12 +440,15 @@ final class JoinPlanner {
     }
 
     /// Looking the right rows up by index; null where that is impossible or dearer.
-    private @Nullable PlanNode lookup(
+    ///
+    /// @param forced whether to plan it even if it is dearer for all left rows, as a LIMIT reads only some
+    @Nullable PlanNode lookup(
             JoinKind kind,
             PlanNode left,
             JoinPart.Base base,
             int leftWidth,
-            List<Expr> conditions) {
+            List<Expr> conditions,
+            boolean forced) {
         Rel right = base.rel();
         if (kind == JoinKind.RIGHT
                 || kind == JoinKind.FULL
@@ -434,7 +495,7 @@ final class JoinPlanner {
         }
         double tableRows = planner.statistics().rows(table);
         double costOfRow = path.access().isPoint() ? KEY_COST : RANGE_COST + path.cost();
-        if (left.rows() * costOfRow >= tableRows) {
+        if (!forced && left.rows() * costOfRow >= tableRows) {
             return null;
         }
         List<Expr> filter = new ArrayList<>();

@@ -66,10 +66,14 @@ final class LogicalRules {
         projections.put(PlannerRule.REMOVE_PROJECTIONS, CoreRules.PROJECT_REMOVE);
         filters.keySet().retainAll(rules);
         projections.keySet().retainAll(rules);
+        List<RelOptRule> pushdown = withoutSimplification(filters.values());
+        if (rules.contains(PlannerRule.TRANSPOSE_FILTERS)) {
+            pushdown.add(new FilterTransposeRule());
+        }
         return new HepProgramBuilder()
                 .addMatchOrder(HepMatchOrder.TOP_DOWN)
                 .addMatchLimit(MATCHES_MAX)
-                .addRuleCollection(withoutSimplification(filters.values()))
+                .addRuleCollection(pushdown)
                 .addRuleCollection(withoutSimplification(projections.values()))
                 .build();
     }

@@ -10,7 +10,7 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelWriter;
 import org.apache.calcite.rel.type.RelDataType;
 
-/// A relation of ours that no rule of Calcite's knows: a border over which nothing moves. Its inputs
+/// A relation of ours that no rule of Calcite's knows: only [FilterTransposeRule] crosses it. Its inputs
 /// are still rewritten, keeping their columns.
 final class OpaqueRel extends AbstractRelNode {
     private final Rel rel;
@@ -30,6 +30,10 @@ final class OpaqueRel extends AbstractRelNode {
         this.number = number;
         this.inputs = new ArrayList<>(inputs);
         this.rowType = rowType;
+    }
+
+    Rel rel() {
+        return rel;
     }
 
     Rel rebuild(List<Rel> newInputs) {

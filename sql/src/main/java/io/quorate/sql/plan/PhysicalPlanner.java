@@ -37,6 +37,7 @@ final class PhysicalPlanner {
     private final Set<PlannerRule> rules;
     private final Compiler compiler;
     private final JoinPlanner joins;
+    private final OrderedPlans orderedPlans;
     private final RegionWork regionWork;
     private final StageWork stageWork;
 
@@ -54,6 +55,7 @@ final class PhysicalPlanner {
         this.rules = rules;
         this.compiler = new Compiler(subqueries);
         this.joins = new JoinPlanner(this, compiler);
+        this.orderedPlans = new OrderedPlans(this, joins, compiler, new PlanCost(statistics));
         this.regionWork = new RegionWork(compiler, statistics);
         this.stageWork = new StageWork(regionWork, stages);
         this.subqueries = subqueries;
@@ -90,16 +92,10 @@ final class PhysicalPlanner {
             case Rel.Scan scan -> scan(scan, List.of(), wanted);
             case Rel.Filter filter when filter.input() instanceof Rel.Scan scan ->
                     scan(scan, Exprs.conjuncts(filter.condition()), wanted);
-            case Rel.Filter filter -> {
-                PlanNode input = plan(filter.input(), and(wanted, Exprs.slots(filter.condition())));
-                yield new PlanNode.Filter(
-                        input,
-                        compiler.compile(filter.condition()),
-                        atLeastOne(
-                                input.rows()
-                                        * new Selectivity(KnownColumns.of(filter.input()))
-                                                .of(filter.condition())));
-            }
+            case Rel.Filter filter ->
+                    filter(
+                            filter,
+                            plan(filter.input(), and(wanted, Exprs.slots(filter.condition()))));
             case Rel.Values values ->
                     new PlanNode.Values(
                             values.rows().stream().map(compiler::compileAll).toList(),
@@ -112,10 +108,14 @@ final class PhysicalPlanner {
                         input, compiler.compileAll(project.expressions()), input.rows() * 10);
             }
             case Rel.Join join -> joins.plan(join, wanted);
-            case Rel.Lateral lateral -> lateral(lateral);
+            case Rel.Lateral lateral -> lateral(lateral, plan(lateral.left()));
             case Rel.Aggregate aggregate -> aggregate(aggregate, wanted);
             case Rel.Window window -> window(window);
             case Rel.Sort sort -> {
+                PlanNode ordered = orderedPlans.withoutSort(sort, wanted, null);
+                if (ordered != null) {
+                    yield ordered;
+                }
                 PlanNode input = plan(sort.input(), and(wanted, slotsOf(sort)));
                 yield new PlanNode.Sort(input, sort.keys(), input.rows());
             }
@@ -163,6 +163,15 @@ final class PhysicalPlanner {
                 yield new PlanNode.LockRows(input, lock.targets(), input.rows());
             }
         };
+    }
+
+    PlanNode filter(Rel.Filter filter, PlanNode input) {
+        double selectivity =
+                new Selectivity(KnownColumns.of(filter.input())).of(filter.condition());
+        return new PlanNode.Filter(
+                input,
+                compiler.compile(filter.condition()),
+                atLeastOne(input.rows() * selectivity));
     }
 
     /// What is wanted with these columns too.
@@ -228,31 +237,49 @@ final class PhysicalPlanner {
         refuseUnpopulated(table);
         double tableRows = statistics.rows(table);
         Selectivity selectivity = new Selectivity(KnownColumns.of(table, 0));
-        AccessPaths.Path path =
+        PlanNode indexed =
                 uses(PlannerRule.INDEX_ACCESS)
-                        ? new AccessPaths(
-                                        compiler,
-                                        (index, rest) ->
-                                                !scan.withKey()
-                                                        && !index.primary()
-                                                        && rows(table, wanted, rest)
-                                                                .isCoveredBy(index))
-                                .cheapest(
-                                        table,
-                                        scan.hidden(),
-                                        conjuncts,
-                                        0,
-                                        AccessPaths::isRowless,
-                                        tableRows)
+                        ? indexScan(scan, conjuncts, List.of(), wanted)
                         : null;
-        if (path == null) {
-            return tableScan(
-                    scan,
-                    rows(table, wanted, conjuncts),
-                    conjuncts,
-                    wanted,
-                    passed -> atLeastOne(tableRows * selectivity.of(Exprs.and(passed))));
+        return indexed != null
+                ? indexed
+                : tableScan(
+                        scan,
+                        rows(table, wanted, conjuncts),
+                        conjuncts,
+                        wanted,
+                        passed -> atLeastOne(tableRows * selectivity.of(Exprs.and(passed))));
+    }
+
+    /// The cheapest index scan with an order, or for an empty order one that beats a table scan; else null.
+    @Nullable PlanNode indexScan(
+            Rel.Scan scan,
+            List<Expr> conjuncts,
+            List<AggregateCall.Order> order,
+            @Nullable BitSet wanted) {
+        if (!(scan.relation() instanceof TableDescriptor table)) {
+            return null;
         }
+        AccessPaths paths =
+                new AccessPaths(
+                        compiler,
+                        (index, rest) ->
+                                !scan.withKey()
+                                        && !index.primary()
+                                        && rows(table, wanted, rest).isCoveredBy(index));
+        AccessPaths.Path path =
+                paths.cheapest(
+                        table,
+                        scan.hidden(),
+                        conjuncts,
+                        0,
+                        AccessPaths::isRowless,
+                        statistics.rows(table),
+                        order);
+        if (path == null) {
+            return null;
+        }
+        Selectivity selectivity = new Selectivity(KnownColumns.of(table, 0));
         return new PlanNode.IndexScan(
                 rows(table, wanted, path.rest()),
                 scan.alias(),
@@ -318,7 +345,7 @@ final class PhysicalPlanner {
     }
 
     /// With NULL in the place of what nobody wants.
-    private static List<Expr> needed(List<Expr> expressions, @Nullable BitSet wanted) {
+    static List<Expr> needed(List<Expr> expressions, @Nullable BitSet wanted) {
         if (wanted == null || wanted.cardinality() >= expressions.size()) {
             return expressions;
         }
@@ -332,8 +359,7 @@ final class PhysicalPlanner {
         return needed;
     }
 
-    private PlanNode lateral(Rel.Lateral lateral) {
-        PlanNode left = plan(lateral.left());
+    PlanNode lateral(Rel.Lateral lateral, PlanNode left) {
         PlanNode right = subqueries.plan(lateral.right());
         return new PlanNode.LateralJoin(
                 lateral.kind(),
@@ -380,7 +406,8 @@ final class PhysicalPlanner {
     private PlanNode aggregate(Rel.Aggregate aggregate) {
         BitSet wanted = slots(aggregate.groups());
         aggregate.calls().forEach(call -> wanted.or(slots(call.children())));
-        PlanNode input = plan(aggregate.input(), wanted);
+        PlanNode input =
+                orderedPlans.aggregateInput(aggregate, wanted, plan(aggregate.input(), wanted));
         List<PlanNode.GroupedCall> calls = new ArrayList<>();
         for (AggregateCall call : aggregate.calls()) {
             Expr filter = call.filter();
@@ -436,6 +463,13 @@ final class PhysicalPlanner {
         Expr count = limit.limit();
         Expr offset = limit.offset();
         Computed skipped = offset == null ? null : compiler.compile(offset);
+        if (count != null) {
+            PlanNode ordered = orderedPlans.withoutSort(limit.input(), wanted, limit);
+            if (ordered != null) {
+                return new PlanNode.Limit(
+                        ordered, compiler.compile(count), skipped, limited(count, ordered));
+            }
+        }
         boolean keepsTop = uses(PlannerRule.TOP_ROWS);
         if (keepsTop && count != null && limit.input() instanceof Rel.Sort sort) {
             return top(sort, compiler.compile(count), skipped, wanted);

@@ -44,7 +44,7 @@ final class PlanCost {
         return own + PhysicalPlan.partsOf(node).stream().mapToInt(PlanCost::tables).sum();
     }
 
-    private double of(PlanNode node) {
+    double of(PlanNode node) {
         List<PlanNode> parts = PhysicalPlan.partsOf(node);
         return parts.stream().mapToDouble(this::of).sum()
                 + switch (node) {

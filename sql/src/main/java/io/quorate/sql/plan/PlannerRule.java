@@ -16,6 +16,8 @@ public enum PlannerRule {
     FILTER_BELOW_GROUPING,
     /// Filters go below UNION, INTERSECT and EXCEPT.
     FILTER_BELOW_SET_OPERATION,
+    /// Filters go below lateral joins, sorts, windows and DISTINCT.
+    TRANSPOSE_FILTERS,
     /// Two projections over each other are one.
     MERGE_PROJECTIONS,
     /// Projections that change nothing go.
@@ -34,6 +36,10 @@ public enum PlannerRule {
     LOOKUP_JOIN,
     /// Tables are read by an index.
     INDEX_ACCESS,
+    /// ORDER BY, min and max use the order of an index.
+    INDEX_ORDER,
+    /// The distinct keys of a small IN or EXISTS subquery are looked up in the outer table.
+    COMMUTE_SEMI_JOINS,
     /// A sort below a LIMIT keeps only the rows that will be asked for.
     TOP_ROWS,
     /// Filters, groups and limits are computed by the regions that hold the rows.

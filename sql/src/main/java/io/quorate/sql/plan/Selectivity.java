@@ -20,6 +20,9 @@ final class Selectivity {
     /// What a query finds for a row is often one of a few: the last order of the customer, say.
     private static final double FOUND_FOR_ROW = 0.1;
 
+    /// A guess for rows newer than a time relative to now. Plans are cached, so the clock is not read.
+    private static final double RECENT = 0.05;
+
     /// How many elements an array has that is not known yet.
     private static final int ELEMENTS = 10;
 
@@ -126,6 +129,8 @@ final class Selectivity {
     private double ofOne(Expr conjunct) {
         return switch (conjunct) {
             case Expr.Or or -> Math.min(1, any(or.children()) / passedBefore(or));
+            case Expr.RowCompare rows -> of(leadingComparison(rows));
+            case Expr.Call call when isRecencyBound(call) -> RECENT;
             case Expr.IsNull isNull -> nullTest(isNull);
             case Expr.InList list
                     when !list.negated()
@@ -143,6 +148,33 @@ final class Selectivity {
             case Expr.Call call when call.callee().isOperator("=") && isOfColumns(call) ->
                     equality(plain(call.children().get(0)), plain(call.children().get(1)));
             default -> byValues(conjunct);
+        };
+    }
+
+    private static Expr leadingComparison(Expr.RowCompare rows) {
+        List<Expr> operands = rows.children();
+        return new Expr.Call(
+                rows.operators().getFirst(),
+                List.of(operands.getFirst(), operands.get(operands.size() / 2)));
+    }
+
+    /// Whether it has the form `column > now() - …`.
+    private static boolean isRecencyBound(Expr.Call call) {
+        boolean greater = call.callee().isOperator(">") || call.callee().isOperator(">=");
+        if (!greater && !call.callee().isOperator("<") && !call.callee().isOperator("<=")) {
+            return false;
+        }
+        Expr bound = call.children().get(greater ? 1 : 0);
+        return switch (bound.type().kind()) {
+            case DATE, TIMESTAMP, TIMESTAMPTZ ->
+                    plain(call.children().get(greater ? 0 : 1)) instanceof Expr.ColumnRef
+                            && Exprs.isRowless(bound)
+                            && Exprs.any(
+                                    bound,
+                                    each ->
+                                            each instanceof Expr.Call clock
+                                                    && clock.children().isEmpty());
+            default -> false;
         };
     }
 
