@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,9 +22,11 @@ final class BankDemoTest {
 
     @TempDir private Path directory = Path.of("");
 
+    /// [TarballIT] has the short form.
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void booksBalance() {
-        assertThat(bank("--seconds", FULL ? "60" : "6")).isEqualTo(BOOKS_BALANCE);
+        assertThat(bank("--seconds", "60")).isEqualTo(BOOKS_BALANCE);
     }
 
     @Test

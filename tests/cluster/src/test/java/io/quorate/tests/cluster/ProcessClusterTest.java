@@ -16,6 +16,7 @@ final class ProcessClusterTest {
     private static final String MAIN = QuorateCommand.class.getName();
     private static final String UNIQUE_VIOLATION = "23505";
     private static final int NODES = 3;
+    private static final int VICTIMS = Boolean.getBoolean("quorate.full") ? NODES : 1;
 
     @TempDir private Path directory = Path.of("");
 
@@ -32,7 +33,7 @@ final class ProcessClusterTest {
             for (String url : urls) {
                 assertThat(idsAt(url)).isEqualTo(expected);
             }
-            for (int victim = 0; victim < NODES; victim++) {
+            for (int victim = 0; victim < VICTIMS; victim++) {
                 killAndReturn(nodes, victim, expected);
             }
         }

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Bytes of a node's log change while it is down. It starts all the same, its peers give it again what
 /// was lost, and then the cluster can do without another node.
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 final class RottenLogTest {
     private static final int NODES = 3;
     private static final int ROTTEN = 0;

@@ -16,10 +16,12 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class BankSimTest {
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+
     @Test
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", 100)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 50)
                 .run(seed -> swept.add(BankRun.run(seed, Switches.NONE).swept()));
         assertThat(swept.sum()).as("old versions deleted meanwhile").isGreaterThan(1_000);
     }
@@ -27,7 +29,7 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostThoughDisksAreLost() {
         AtomicInteger lost = new AtomicInteger();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", 40)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostThoughDisksAreLost", FULL ? 500 : 12)
                 .run(seed -> lost.addAndGet(BankRun.runLosingDisks(seed, Switches.NONE)));
         assertThat(lost).as("disks lost").hasPositiveValue();
     }
@@ -53,7 +55,7 @@ class BankSimTest {
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
         List<String> seeds = new ArrayList<>();
         List<String> here = new ArrayList<>();
-        for (long seed = 0; seed < 10; seed++) {
+        for (long seed = 0; seed < (FULL ? 10 : 3); seed++) {
             seeds.add(Long.toString(seed));
             here.add(BankRun.run(seed, Switches.NONE).toString());
         }

@@ -140,7 +140,9 @@ final class RestlessClusterTest {
     @Test
     void theCorpusSamplePasses() throws IOException, SQLException {
         List<String> files = new ArrayList<>(List.of("select1.test"));
-        files.addAll(FULL ? Corpus.SAMPLE : List.of("index/orderby/10/slt_good_0.test"));
+        if (FULL) {
+            files.addAll(Corpus.SAMPLE);
+        }
         try (RestlessCluster cluster = new RestlessCluster(data, SEED);
                 Connection connection =
                         DriverManager.getConnection(

@@ -10,7 +10,6 @@ import com.google.googlejavaformat.java.RemoveUnusedImports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,30 +17,36 @@ import org.junit.jupiter.api.Test;
 class FormatTest {
     private static final boolean FIX = Boolean.getBoolean("tidy.fix");
 
+    private final Formatter formatter =
+            new Formatter(
+                    JavaFormatterOptions.builder()
+                            .style(JavaFormatterOptions.Style.AOSP)
+                            .formatJavadoc(false)
+                            .build());
+
     @Test
-    void everySourceIsFormatted() throws IOException, FormatterException {
-        Formatter formatter =
-                new Formatter(
-                        JavaFormatterOptions.builder()
-                                .style(JavaFormatterOptions.Style.AOSP)
-                                .formatJavadoc(false)
-                                .build());
-        List<String> wrong = new ArrayList<>();
-        for (Path file : Code.sources()) {
-            String source = Code.read(file);
-            String formatted =
-                    formatter.formatSource(
-                            ImportOrderer.reorderImports(
-                                    RemoveUnusedImports.removeUnusedImports(source),
-                                    JavaFormatterOptions.Style.GOOGLE));
-            if (!formatted.equals(source)) {
-                if (FIX) {
-                    Files.writeString(file, formatted);
-                } else {
-                    wrong.add(file.toString());
-                }
+    void everySourceIsFormatted() throws IOException {
+        List<Path> wrong =
+                Code.sources().parallelStream()
+                        .filter(file -> !formatted(file).equals(Code.read(file)))
+                        .toList();
+        if (FIX) {
+            for (Path file : wrong) {
+                Files.writeString(file, formatted(file));
             }
+        } else {
+            assertThat(wrong).as("run: mvn -pl tests/tidy test -Dtidy.fix=true").isEmpty();
         }
-        assertThat(wrong).as("run: mvn -pl tests/tidy test -Dtidy.fix=true").isEmpty();
+    }
+
+    private String formatted(Path file) {
+        try {
+            return formatter.formatSource(
+                    ImportOrderer.reorderImports(
+                            RemoveUnusedImports.removeUnusedImports(Code.read(file)),
+                            JavaFormatterOptions.Style.GOOGLE));
+        } catch (FormatterException error) {
+            throw new AssertionError(file + " does not parse", error);
+        }
     }
 }

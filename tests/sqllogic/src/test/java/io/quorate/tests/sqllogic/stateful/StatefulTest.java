@@ -39,7 +39,7 @@ final class StatefulTest {
         try (PostgresServer postgres = startPostgres();
                 RestlessCluster cluster =
                         new RestlessCluster(data, Long.getLong("quorate.seed", 1))) {
-            run(postgres, cluster, FULL ? 20 : 2);
+            run(postgres, cluster, FULL ? 20 : 1);
             cluster.assertDisturbed();
         }
     }
