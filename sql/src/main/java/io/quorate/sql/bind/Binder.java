@@ -59,7 +59,9 @@ public final class Binder {
             OpenLiterals literals) {
         Binding binding =
                 new Binding(functions, context, new ParameterTypes(declaredTypes), literals);
-        binding.allowChangesIn(withOf(statement));
+        binding.allowChangesIn(
+                withOf(statement),
+                (change, scope, position) -> changeInWith(binding, change, scope, position));
         return switch (statement) {
             case Query query -> query(binding, query);
             case DataStatement.Insert insert -> new InsertBinder(binding).bind(insert);
@@ -74,6 +76,20 @@ public final class Binder {
             case TransactionStatement other -> throw notPlanned(other);
             case SessionStatement other -> throw notPlanned(other);
             case UtilityStatement other -> throw notPlanned(other);
+        };
+    }
+
+    private static BoundStatement changeInWith(
+            Binding binding, DataStatement change, Scope scope, int position) {
+        return switch (change) {
+            case DataStatement.Insert insert -> new InsertBinder(binding, scope).bind(insert);
+            case DataStatement.Update update -> new ChangeBinder(binding, scope).bind(update);
+            case DataStatement.Delete delete -> new ChangeBinder(binding, scope).bind(delete);
+            case DataStatement.Merge merge ->
+                    throw Errors.error(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "MERGE not supported in WITH query",
+                            position);
         };
     }
 

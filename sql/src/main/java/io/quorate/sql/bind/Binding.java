@@ -1,10 +1,12 @@
 package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.Functions;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.stored.Resolution;
 import java.util.IdentityHashMap;
@@ -27,6 +29,12 @@ final class Binding {
     private @Nullable Resolution resolution;
     private int commonTables;
     private @Nullable With statementWith;
+    private @Nullable Changes changes;
+
+    /// Binds the data-modifying statements in a WITH.
+    interface Changes {
+        BoundStatement bind(DataStatement change, Scope scope, int position);
+    }
 
     /// Where a column was named, and how.
     record NamePlace(String name, int position) {}
@@ -117,12 +125,14 @@ final class Binding {
     }
 
     /// Says which WITH is that of the whole statement: only there may rows be changed.
-    void allowChangesIn(@Nullable With with) {
+    void allowChangesIn(@Nullable With with, Changes binder) {
         statementWith = with;
+        changes = binder;
     }
 
-    boolean allowsChangesIn(With with) {
-        return with == statementWith;
+    /// Null where rows may not be changed in that WITH.
+    @Nullable Changes changesIn(With with) {
+        return with == statementWith ? changes : null;
     }
 
     /// Remembers where a reference stands, for errors found later.

@@ -16,44 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds WITH: each table once, then either put in the place of its only use, or computed once.
 final class CommonTables {
-    /// A common table as names find it. Counts its uses.
-    static final class Definition {
-        private final int id;
-        private final String name;
-        private final List<OutputColumn> columns;
-        private final boolean readable;
-        private int uses;
 
-        Definition(int id, String name, List<OutputColumn> columns) {
-            this(id, name, columns, true);
-        }
-
-        /// @param readable false for a change without RETURNING
-        Definition(int id, String name, List<OutputColumn> columns, boolean readable) {
-            this.id = id;
-            this.name = name;
-            this.columns = columns;
-            this.readable = readable;
-        }
-
-        String name() {
-            return name;
-        }
-
-        BoundRel use(int position) {
-            if (!readable) {
-                throw Errors.error(
-                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                        "WITH query \"" + name + "\" does not have a RETURNING clause",
-                        position);
-            }
-            uses++;
-            List<SqlType> types = columns.stream().map(OutputColumn::type).toList();
-            return new BoundRel(new Rel.CommonScan(id, name, types), columns);
-        }
-    }
-
-    private record Bound(Definition definition, Rel rel, With.Materialization materialization) {}
+    private record Bound(
+            CommonTableDefinition definition, Rel rel, With.Materialization materialization) {}
 
     private final Binding binding;
     private final QueryBinder queries;
@@ -75,7 +40,7 @@ final class CommonTables {
         }
         for (With.CommonTable table : with.tables()) {
             if (bound.stream()
-                    .anyMatch(each -> each.definition().name.equals(table.name().text()))) {
+                    .anyMatch(each -> each.definition().name().equals(table.name().text()))) {
                 throw Errors.error(
                         ErrorCode.DUPLICATE_ALIAS,
                         "WITH query name \"" + table.name().text() + "\" specified more than once",
@@ -91,36 +56,24 @@ final class CommonTables {
         return scope;
     }
 
-    private Scope with(Definition definition) {
-        List<Definition> visible = new ArrayList<>(List.of(definition));
+    private Scope with(CommonTableDefinition definition) {
+        List<CommonTableDefinition> visible = new ArrayList<>(List.of(definition));
         visible.addAll(scope.commonTables());
         return scope.withCommonTables(visible);
     }
 
     private Bound defineChange(With.CommonTable table, DataStatement change, With with) {
-        if (!binding.allowsChangesIn(with)) {
+        Binding.Changes changes = binding.changesIn(with);
+        if (changes == null) {
             throw Errors.error(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "WITH clause containing a data-modifying statement must be at the top level",
                     table.position());
         }
-        BoundStatement statement =
-                switch (change) {
-                    case DataStatement.Insert insert ->
-                            new InsertBinder(binding, scope).bind(insert);
-                    case DataStatement.Update update ->
-                            new ChangeBinder(binding, scope).bind(update);
-                    case DataStatement.Delete delete ->
-                            new ChangeBinder(binding, scope).bind(delete);
-                    case DataStatement.Merge merge ->
-                            throw Errors.error(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "MERGE not supported in WITH query",
-                                    table.position());
-                };
+        BoundStatement statement = changes.bind(change, scope, table.position());
         List<OutputColumn> columns = named(statement.columns(), table.columns(), table);
         return new Bound(
-                new Definition(
+                new CommonTableDefinition(
                         binding.nextCommonTable(),
                         table.name().text(),
                         columns,
@@ -144,7 +97,7 @@ final class CommonTables {
         List<OutputColumn> columns = named(rel.columns(), table.columns(), table);
         int id = binding.nextCommonTable();
         return new Bound(
-                new Definition(id, table.name().text(), columns),
+                new CommonTableDefinition(id, table.name().text(), columns),
                 rel.rel(),
                 table.materialization());
     }
@@ -158,12 +111,13 @@ final class CommonTables {
         BoundRel base = queries.bind(union.left(), scope, true);
         List<OutputColumn> columns = named(base.columns(), table.columns(), table);
         String name = table.name().text();
-        Definition itself = new Definition(binding.nextCommonTable(), name, columns);
+        CommonTableDefinition itself =
+                new CommonTableDefinition(binding.nextCommonTable(), name, columns);
         BoundRel step = queries.bind(union.right(), with(itself), false);
-        if (itself.uses == 0) {
+        if (itself.uses() == 0) {
             return null;
         }
-        if (itself.uses > 1) {
+        if (itself.uses() > 1) {
             throw Errors.error(
                     ErrorCode.INVALID_RECURSION,
                     "recursive reference to query \"" + name + "\" must not appear more than once",
@@ -175,13 +129,13 @@ final class CommonTables {
         }
         Rel.Recursive rel =
                 new Rel.Recursive(
-                        itself.id,
+                        itself.id(),
                         name,
                         union.all(),
                         base.rel(),
                         stepOf(step, columns, name, union.position()).rel());
         return new Bound(
-                new Definition(binding.nextCommonTable(), name, columns),
+                new CommonTableDefinition(binding.nextCommonTable(), name, columns),
                 rel,
                 With.Materialization.MATERIALIZED);
     }
@@ -248,12 +202,12 @@ final class CommonTables {
         List<Rel.CommonTable> kept = new ArrayList<>();
         for (int i = bound.size() - 1; i >= 0; i--) {
             Bound table = bound.get(i);
-            int id = table.definition().id;
-            if (table.definition().uses == 0 && !isChange(table)) {
+            int id = table.definition().id();
+            if (table.definition().uses() == 0 && !isChange(table)) {
                 continue;
             }
             if (!isInlined(table)) {
-                kept.addFirst(new Rel.CommonTable(id, table.definition().name, table.rel()));
+                kept.addFirst(new Rel.CommonTable(id, table.definition().name(), table.rel()));
                 continue;
             }
             result = inlined(result, id, table.rel());
@@ -278,7 +232,7 @@ final class CommonTables {
     }
 
     private int uses() {
-        return bound.stream().mapToInt(table -> table.definition().uses).sum();
+        return bound.stream().mapToInt(table -> table.definition().uses()).sum();
     }
 
     /// Whether the tables must stand around a whole change, not only around its source.
@@ -295,10 +249,10 @@ final class CommonTables {
     List<Rel.CommonTable> ofWholeChange() {
         List<Rel.CommonTable> tables = new ArrayList<>();
         for (Bound table : concernWholeChange() ? bound : List.<Bound>of()) {
-            if (table.definition().uses > 0 || isChange(table)) {
+            if (table.definition().uses() > 0 || isChange(table)) {
                 tables.add(
                         new Rel.CommonTable(
-                                table.definition().id, table.definition().name, table.rel()));
+                                table.definition().id(), table.definition().name(), table.rel()));
             }
         }
         return tables;
@@ -313,7 +267,7 @@ final class CommonTables {
                 switch (table.materialization()) {
                     case MATERIALIZED -> false;
                     case NOT_MATERIALIZED -> true;
-                    case DEFAULT -> table.definition().uses == 1;
+                    case DEFAULT -> table.definition().uses() == 1;
                 };
         return wanted && !Rels.isVolatile(table.rel()) && !Rels.isCorrelated(table.rel());
     }
@@ -325,9 +279,9 @@ final class CommonTables {
     }
 
     /// The definition that a bare name means, the innermost; null if there is none.
-    static @Nullable Definition find(Scope scope, String name) {
-        for (Definition definition : scope.commonTables()) {
-            if (definition.name.equals(name)) {
+    static @Nullable CommonTableDefinition find(Scope scope, String name) {
+        for (CommonTableDefinition definition : scope.commonTables()) {
+            if (definition.name().equals(name)) {
                 return definition;
             }
         }

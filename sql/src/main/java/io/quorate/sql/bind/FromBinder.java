@@ -129,7 +129,7 @@ final class FromBinder {
             throw Errors.unsupported("TABLESAMPLE", reference.position());
         }
         QualifiedName name = reference.name();
-        CommonTables.Definition common =
+        CommonTableDefinition common =
                 name.qualifier().isEmpty() ? CommonTables.find(base, name.last()) : null;
         if (common != null) {
             return named(common.use(reference.position()), name.last(), reference.alias(), null);

@@ -19,7 +19,7 @@ record Scope(
         Closure closure,
         List<Table> tables,
         List<Column> columns,
-        List<CommonTables.Definition> commonTables) {
+        List<CommonTableDefinition> commonTables) {
     enum WholeRow {
         RECORD,
         /// Null where an outer join found no row.
@@ -138,11 +138,11 @@ record Scope(
     }
 
     /// Without any names of FROM.
-    static Scope empty(Closure closure, List<CommonTables.Definition> commonTables) {
+    static Scope empty(Closure closure, List<CommonTableDefinition> commonTables) {
         return new Scope(closure, List.of(), List.of(), commonTables);
     }
 
-    Scope withCommonTables(List<CommonTables.Definition> newCommonTables) {
+    Scope withCommonTables(List<CommonTableDefinition> newCommonTables) {
         return new Scope(closure, tables, columns, newCommonTables);
     }
 

@@ -1,14 +1,14 @@
 package io.quorate.sql.cache;
 
 import io.quorate.sql.bind.OpenLiterals.Hole;
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.type.SessionFormat;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A plan that is found by a text, and what it was found by.
 public sealed interface KnownPlan {
-    PhysicalPlan plan();
+    CompiledPlan plan();
 
     /// About what the plan takes on the heap.
     long bytes();
@@ -19,7 +19,7 @@ public sealed interface KnownPlan {
     @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format);
 
     /// For one text alone.
-    record OfText(PhysicalPlan plan, long bytes) implements KnownPlan {
+    record OfText(CompiledPlan plan, long bytes) implements KnownPlan {
         private static final @Nullable Object[] NO_LITERALS = {};
 
         @Override
@@ -29,7 +29,7 @@ public sealed interface KnownPlan {
     }
 
     /// For all texts that differ in some literals only, which are its parameters.
-    record OfShape(PhysicalPlan plan, @Nullable Hole[] holes, long bytes) implements KnownPlan {
+    record OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes) implements KnownPlan {
         @Override
         public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
             return text.values(holes, format);

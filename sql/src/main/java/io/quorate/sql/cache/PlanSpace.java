@@ -6,7 +6,7 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.bind.OpenLiterals;
 import io.quorate.sql.bind.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -72,9 +72,9 @@ public final class PlanSpace {
     public void learn(
             String sql,
             StatementText text,
-            PhysicalPlan plan,
+            CompiledPlan plan,
             OpenLiterals literals,
-            Function<OpenLiterals, PhysicalPlan> planner) {
+            Function<OpenLiterals, CompiledPlan> planner) {
         if (!text.take(sql) || text.literals() == 0) {
             learnSame(sql, plan, literals);
             return;
@@ -98,7 +98,7 @@ public final class PlanSpace {
     /// Remembers a plan for one text alone.
     ///
     /// @param key the text, or one that no text is equal to
-    public void learnSame(String key, PhysicalPlan plan, OpenLiterals literals) {
+    public void learnSame(String key, CompiledPlan plan, OpenLiterals literals) {
         if (!literals.readsSession() && key.length() <= StatementText.LENGTH_MAX && admits(key)) {
             byText.put(key, new KnownPlan.OfText(plan, planBytes()));
         }
@@ -131,10 +131,10 @@ public final class PlanSpace {
     private static Shape opened(
             Shape before,
             StatementText text,
-            PhysicalPlan plan,
-            Function<OpenLiterals, PhysicalPlan> planner) {
+            CompiledPlan plan,
+            Function<OpenLiterals, CompiledPlan> planner) {
         OpenLiterals literals = new OpenLiterals(text.literalStarts());
-        PhysicalPlan open;
+        CompiledPlan open;
         try {
             open = planner.apply(literals);
         } catch (QuorateException refused) {
@@ -147,9 +147,9 @@ public final class PlanSpace {
         if (literals.isAmbiguous()
                 || literals.readsSession()
                 || !known.leavesOpen(holes)
-                || !open.isLike(plan)
-                || open.dependsOnValues()
-                || !open.columns().equals(plan.columns())) {
+                || !open.physical().isLike(plan.physical())
+                || open.physical().dependsOnValues()
+                || !open.physical().columns().equals(plan.physical().columns())) {
             return new Shape.Refused();
         }
         known.plans()

@@ -194,4 +194,10 @@ public record TableDescriptor(
                 .statistics(null)
                 .build();
     }
+
+    public boolean hasConstraint(String name) {
+        return checks().stream().anyMatch(check -> check.name().equals(name))
+                || foreignKeys().stream().anyMatch(key -> key.name().equals(name))
+                || indexes().stream().anyMatch(index -> name.equals(index.constraint()));
+    }
 }

@@ -46,7 +46,7 @@ final class Comments {
             case CONSTRAINT -> constraint(name, schema, session);
             case SCHEMA -> namespace(name, schema);
             default ->
-                    throw TableBuilder.unsupported(
+                    throw DdlErrors.unsupported(
                             "COMMENT ON " + statement.kind().sql(), statement.position());
         };
     }
@@ -54,7 +54,7 @@ final class Comments {
     private static CommentTarget namespace(QualifiedName name, Schema schema) {
         NamespaceDescriptor namespace = schema.namespace(name.last());
         if (namespace == null && !name.last().equals(Schema.PUBLIC)) {
-            throw Namespaces.missing(name.last());
+            throw DdlErrors.missingSchema(name.last());
         }
         long oid = namespace == null ? Schema.PUBLIC_OID : namespace.oid();
         return new CommentTarget(CommentTarget.NAMESPACE, oid, 0);

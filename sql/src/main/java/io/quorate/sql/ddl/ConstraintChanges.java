@@ -27,7 +27,7 @@ final class ConstraintChanges {
             TableDescriptor table,
             DdlSession session) {
         if (add.constraint() instanceof Constraint.Check check && check.notValid()) {
-            throw TableBuilder.unsupported("NOT VALID", check.position());
+            throw DdlErrors.unsupported("NOT VALID", check.position());
         }
         if (add.constraint().name() != null) {
             refuseTaken(table, add.constraint().name().text());
@@ -51,7 +51,7 @@ final class ConstraintChanges {
             TableDescriptor found,
             DdlSession session) {
         if (written.notValid()) {
-            throw TableBuilder.unsupported("NOT VALID", written.position());
+            throw DdlErrors.unsupported("NOT VALID", written.position());
         }
         SchemaTransaction changes = session.changes();
         TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
@@ -105,7 +105,7 @@ final class ConstraintChanges {
 
     static void drop(AlterAction.DropConstraint drop, TableDescriptor found, DdlSession session) {
         String name = drop.name().text();
-        if (!hasConstraint(found, name)) {
+        if (!found.hasConstraint(name)) {
             String message =
                     "constraint \""
                             + name
@@ -122,13 +122,13 @@ final class ConstraintChanges {
         Dependents dependents = new Dependents(session);
         for (IndexDescriptor index : found.indexes()) {
             if (name.equals(index.constraint())) {
-                dependents = Drops.ofIndex(found, index, changes.known(), session);
+                dependents = Dependents.ofIndex(found, index, changes.known(), session);
             }
         }
         dependents.judge(
                 "constraint " + name + " on table " + session.shown(found), drop.cascade());
         if (name.equals(found.primary().constraint())) {
-            throw TableBuilder.unsupported("dropping a primary key", drop.position());
+            throw DdlErrors.unsupported("dropping a primary key", drop.position());
         }
         List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
         changed.add(found);
@@ -149,7 +149,7 @@ final class ConstraintChanges {
             AlterAction.AlterConstraint alter, TableDescriptor found, DdlSession session) {
         String name = alter.name().text();
         String shown = "constraint \"" + name + "\" of relation \"" + found.name() + "\"";
-        if (!hasConstraint(found, name)) {
+        if (!found.hasConstraint(name)) {
             throw new QuorateException(ErrorCode.UNDEFINED_OBJECT, shown + " does not exist");
         }
         if (found.foreignKeys().stream().noneMatch(key -> key.name().equals(name))) {
@@ -171,7 +171,7 @@ final class ConstraintChanges {
             AlterAction.RenameConstraint rename, TableDescriptor found, DdlSession session) {
         String from = rename.from().text();
         String to = rename.to().text();
-        if (!hasConstraint(found, from)) {
+        if (!found.hasConstraint(from)) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT,
                     "constraint \""
@@ -209,14 +209,8 @@ final class ConstraintChanges {
         return renamed.withSecondary(secondary);
     }
 
-    static boolean hasConstraint(TableDescriptor table, String name) {
-        return table.checks().stream().anyMatch(check -> check.name().equals(name))
-                || table.foreignKeys().stream().anyMatch(key -> key.name().equals(name))
-                || table.indexes().stream().anyMatch(index -> name.equals(index.constraint()));
-    }
-
     private static void refuseTaken(TableDescriptor table, String name) {
-        if (hasConstraint(table, name)) {
+        if (table.hasConstraint(name)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,
                     "constraint \""

@@ -5,18 +5,14 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.AlterAction;
-import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Persistence;
@@ -24,7 +20,6 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableStatement;
-import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
@@ -82,7 +77,7 @@ public final class DdlExecutor {
         }
         SchemaTransaction changes = session.changes();
         // Nobody may go on deleting what the new table will refer to without looking there.
-        changes.takeOver(referencedTables(statement, session));
+        changes.takeOver(Relations.referencedTables(statement, session));
         Schema schema = changes.open();
         String schemaName = schemaFor(statement.name(), statement.persistence(), session);
         String name = statement.name().last();
@@ -153,31 +148,8 @@ public final class DdlExecutor {
         return parted;
     }
 
-    /// The tables that foreign keys in a statement refer to, those that are there.
-    static List<TableDescriptor> referencedTables(Node statement, DdlSession session) {
-        List<TableDescriptor> tables = new ArrayList<>();
-        Trees.walk(
-                statement,
-                node -> {
-                    if (node instanceof Constraint.ForeignKey key) {
-                        QualifiedName name = key.table();
-                        Relation found =
-                                session.changes()
-                                        .known()
-                                        .find(
-                                                ObjectNames.schemaOf(name),
-                                                name.last(),
-                                                session.searchPath());
-                        if (found instanceof TableDescriptor table) {
-                            tables.add(table);
-                        }
-                    }
-                });
-        return tables;
-    }
-
     public void createIndex(TableStatement.CreateIndex statement, DdlSession session) {
-        if (find(statement.table(), session) instanceof TablePart part) {
+        if (Relations.find(statement.table(), session) instanceof TablePart part) {
             indexes.create(PartitionChanges.ofTable(statement, part), part.table(), session);
             return;
         }
@@ -230,10 +202,10 @@ public final class DdlExecutor {
                 yield owned.receiver() == null ? "DROP OWNED" : "REASSIGN OWNED";
             }
             case RoleStatement.AlterSetting setting ->
-                    throw TableBuilder.unsupported(
+                    throw DdlErrors.unsupported(
                             "a setting of a role or database", setting.position());
             case RoleStatement.DefaultPrivileges rights ->
-                    throw TableBuilder.unsupported("ALTER DEFAULT PRIVILEGES", rights.position());
+                    throw DdlErrors.unsupported("ALTER DEFAULT PRIVILEGES", rights.position());
         };
     }
 
@@ -250,7 +222,8 @@ public final class DdlExecutor {
             return;
         }
         if (statement.actions().getFirst() instanceof AlterAction.DetachPartition detach) {
-            partitions.detach(detach, statement.name(), this, session);
+            partitions.detach(
+                    detach, statement.name(), table -> createTable(table, session), session);
             return;
         }
         for (List<AlterAction> step : TableChanges.steps(statement.actions())) {
@@ -262,7 +235,7 @@ public final class DdlExecutor {
                                 Namespaces.move(
                                         statement.kind(), statement.name(), set.schema(), session);
                         case AlterAction.RenameColumn rename
-                                when find(statement.name(), session)
+                                when Relations.find(statement.name(), session)
                                         instanceof ViewDescriptor view -> {
                             Views.renameColumn(view, rename, session);
                             yield true;
@@ -285,10 +258,10 @@ public final class DdlExecutor {
             TableStatement.AlterTable statement, List<AlterAction> step, DdlSession session) {
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "this form of ALTER " + statement.kind().sql(), step.getFirst().position());
         }
-        TableDescriptor table = findTable(statement.name(), session);
+        TableDescriptor table = Relations.findTable(statement.name(), session);
         if (table != null && table.query() != null) {
             refuseOfMaterialized(step.getFirst(), table);
         }
@@ -401,7 +374,7 @@ public final class DdlExecutor {
                 }
             }
         }
-        throw TableBuilder.unsupported(
+        throw DdlErrors.unsupported(
                 "this form of ALTER " + statement.kind().sql(), statement.position());
     }
 
@@ -461,11 +434,11 @@ public final class DdlExecutor {
 
     public void truncate(ObjectStatement.Truncate statement, DdlSession session) {
         if (statement.restartIdentity()) {
-            throw TableBuilder.unsupported("RESTART IDENTITY", statement.position());
+            throw DdlErrors.unsupported("RESTART IDENTITY", statement.position());
         }
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
-            if (find(reference.name(), session) instanceof TablePart part) {
+            if (Relations.find(reference.name(), session) instanceof TablePart part) {
                 partitions.truncate(part, session);
                 continue;
             }
@@ -528,7 +501,7 @@ public final class DdlExecutor {
     }
 
     private TableDescriptor table(QualifiedName name, DdlSession session) {
-        TableDescriptor table = findTable(name, session);
+        TableDescriptor table = Relations.findTable(name, session);
         if (table == null) {
             throw noSuchTable(name);
         }
@@ -539,30 +512,6 @@ public final class DdlExecutor {
         return new QuorateException(
                 ErrorCode.UNDEFINED_TABLE,
                 "relation \"" + String.join(".", name.parts()) + "\" does not exist");
-    }
-
-    static @Nullable Relation find(QualifiedName name, DdlSession session) {
-        return session.changes()
-                .known()
-                .find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
-    }
-
-    static @Nullable TableDescriptor findTable(QualifiedName name, DdlSession session) {
-        return switch (find(name, session)) {
-            case null -> null;
-            case TableDescriptor table -> table;
-            case TablePart part ->
-                    throw TableBuilder.unsupported(
-                            "changing partition \"" + part.name() + "\" by itself",
-                            name.position());
-            case ViewDescriptor view ->
-                    throw new QuorateException(
-                            ErrorCode.WRONG_OBJECT_TYPE, "\"" + view.name() + "\" is not a table");
-            case SystemView view ->
-                    throw new QuorateException(
-                            ErrorCode.INSUFFICIENT_PRIVILEGE,
-                            "permission denied: \"" + view.name() + "\" is a system catalog");
-        };
     }
 
     /// The schema for a new relation.
@@ -587,17 +536,17 @@ public final class DdlExecutor {
             throw new QuorateException(
                     ErrorCode.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + schema);
         }
-        Namespaces.require(schema, session.changes().known(), name.position());
+        DdlErrors.requireSchema(schema, session.changes().known(), name.position());
         return schema;
     }
 
     private static void refuseUnsupported(TableStatement.CreateTable statement) {
         int position = statement.position();
         if (!statement.inherits().isEmpty()) {
-            throw TableBuilder.unsupported("INHERITS", position);
+            throw DdlErrors.unsupported("INHERITS", position);
         }
         if (statement.ofType() != null) {
-            throw TableBuilder.unsupported("OF", position);
+            throw DdlErrors.unsupported("OF", position);
         }
         if (statement.accessMethod() != null && !statement.accessMethod().text().equals("heap")) {
             throw new QuorateException(

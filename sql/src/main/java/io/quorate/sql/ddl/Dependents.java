@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -204,5 +205,18 @@ final class Dependents {
         }
         views.forEach(view -> changes.remove(view.relation()));
         expressions.forEach(use -> use.drop().run());
+    }
+
+    /// The foreign keys that refer by an index.
+    static Dependents ofIndex(
+            TableDescriptor table, IndexDescriptor index, Schema schema, DdlSession session) {
+        Dependents found = new Dependents(session);
+        for (Schema.Reference reference : schema.referencesTo(table)) {
+            if (reference.key().referencedIndex() == index.oid()) {
+                found.add(reference, "index " + session.shown(table.schema(), index.name()));
+            }
+        }
+        found.addUsers(index.oid(), 0, "index " + session.shown(table.schema(), index.name()));
+        return found;
     }
 }

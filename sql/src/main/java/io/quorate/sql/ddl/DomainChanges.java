@@ -127,7 +127,7 @@ final class DomainChanges {
     private DomainType withConstraint(
             DomainType domain, Constraint constraint, DdlSession session) {
         if (!(constraint instanceof Constraint.Check check)) {
-            throw TableBuilder.unsupported("this constraint on a domain", constraint.position());
+            throw DdlErrors.unsupported("this constraint on a domain", constraint.position());
         }
         if (check.name() != null && hasCheck(domain, check.name())) {
             throw new QuorateException(

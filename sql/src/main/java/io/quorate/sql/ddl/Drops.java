@@ -65,7 +65,7 @@ final class Drops {
                         case TYPE, DOMAIN -> findType(name);
                         case FUNCTION, TRIGGER -> false;
                         default ->
-                                throw TableBuilder.unsupported(
+                                throw DdlErrors.unsupported(
                                         "DROP " + statement.kind().sql(), statement.position());
                     };
             if (!found) {
@@ -136,7 +136,7 @@ final class Drops {
                 dependents.add(
                         "column " + field.name() + " of composite type " + composite.name(), on);
                 if (statement.cascade()) {
-                    throw TableBuilder.unsupported(
+                    throw DdlErrors.unsupported(
                             "DROP TYPE … CASCADE of a type that another type has a column of",
                             statement.position());
                 }
@@ -152,7 +152,7 @@ final class Drops {
             return true;
         }
         if (name.equals(Schema.PUBLIC)) {
-            throw TableBuilder.unsupported("dropping schema public", statement.position());
+            throw DdlErrors.unsupported("dropping schema public", statement.position());
         }
         if (schema.hasNamespace(name)) {
             throw new QuorateException(
@@ -394,7 +394,7 @@ final class Drops {
                                     + table.name()
                                     + " instead.");
         }
-        Dependents keys = ofIndex(table, index, schema, session);
+        Dependents keys = Dependents.ofIndex(table, index, schema, session);
         keys.judge("index " + session.shown(table.schema(), index.name()), statement.cascade());
         List<TableDescriptor> changed = new ArrayList<>(keys.tables());
         changed.add(table);
@@ -407,19 +407,6 @@ final class Drops {
             changes.put(now.withSecondary(rest).withoutUnusedColumns());
         }
         return true;
-    }
-
-    /// The foreign keys that refer by an index.
-    static Dependents ofIndex(
-            TableDescriptor table, IndexDescriptor index, Schema schema, DdlSession session) {
-        Dependents found = new Dependents(session);
-        for (Schema.Reference reference : schema.referencesTo(table)) {
-            if (reference.key().referencedIndex() == index.oid()) {
-                found.add(reference, "index " + session.shown(table.schema(), index.name()));
-            }
-        }
-        found.addUsers(index.oid(), 0, "index " + session.shown(table.schema(), index.name()));
-        return found;
     }
 
     private boolean findSequence(QualifiedName name) {
@@ -454,13 +441,13 @@ final class Drops {
         String namespace = ObjectNames.schemaOf(name);
         if (namespace != null && !changes.known().hasNamespace(namespace)) {
             if (!statement.ifExists()) {
-                throw Namespaces.missing(namespace);
+                throw DdlErrors.missingSchema(namespace);
             }
             session.notice("00000", "schema \"" + namespace + "\" does not exist, skipping");
             return;
         }
         if (statement.kind() == ObjectKind.SCHEMA && !statement.ifExists()) {
-            throw Namespaces.missing(name.last());
+            throw DdlErrors.missingSchema(name.last());
         }
         String kind = statement.kind().sql().toLowerCase(Locale.ROOT);
         String message = kind + " \"" + name.last() + "\" does not exist";

@@ -151,7 +151,7 @@ record ExpressionUse(
         }
 
         private static void refuse(String user) {
-            throw TableBuilder.unsupported("DROP … CASCADE of what " + user + " uses", 0);
+            throw DdlErrors.unsupported("DROP … CASCADE of what " + user + " uses", 0);
         }
     }
 }

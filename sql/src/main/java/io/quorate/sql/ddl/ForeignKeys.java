@@ -61,8 +61,7 @@ final class ForeignKeys {
                             "relation \"" + String.join(".", name.parts()) + "\" does not exist");
             case TableDescriptor table when table.query() == null -> table;
             case TableDescriptor view -> throw notATable(view);
-            case TablePart part ->
-                    throw TableBuilder.unsupported("a foreign key to a partition", 0);
+            case TablePart part -> throw DdlErrors.unsupported("a foreign key to a partition", 0);
             case ViewDescriptor view -> throw notATable(view);
             case SystemView view ->
                     throw new QuorateException(

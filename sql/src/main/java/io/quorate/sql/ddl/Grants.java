@@ -120,7 +120,7 @@ final class Grants {
                 return column.id();
             }
         } else if (target.relation() != null) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "a right to columns of a view or partition", name.position());
         }
         throw new QuorateException(
@@ -211,7 +211,7 @@ final class Grants {
     private static void addAll(
             GrantRights statement, QualifiedName name, Schema schema, List<Target> targets) {
         String in = name.last();
-        Namespaces.require(in, schema, 0);
+        DdlErrors.requireSchema(in, schema, 0);
         switch (statement.kind()) {
             case TABLE -> {
                 List<Relation> all = new ArrayList<>(schema.tables());
@@ -235,7 +235,7 @@ final class Grants {
     }
 
     private static QuorateException unsupported(ObjectKind kind, int position) {
-        return TableBuilder.unsupported("rights upon a " + kind.sql(), position);
+        return DdlErrors.unsupported("rights upon a " + kind.sql(), position);
     }
 
     private static Target target(
@@ -247,11 +247,10 @@ final class Grants {
                 SequenceDescriptor sequence =
                         schema.findSequence(in, name.last(), session.searchPath());
                 if (relation instanceof SystemView) {
-                    throw TableBuilder.unsupported("rights upon a system catalog", name.position());
+                    throw DdlErrors.unsupported("rights upon a system catalog", name.position());
                 }
                 if (relation != null && Schema.isTemporary(relation.schema())) {
-                    throw TableBuilder.unsupported(
-                            "rights upon something temporary", name.position());
+                    throw DdlErrors.unsupported("rights upon something temporary", name.position());
                 }
                 if (relation != null && kind == ObjectKind.SEQUENCE) {
                     throw new QuorateException(
@@ -271,8 +270,8 @@ final class Grants {
             case SCHEMA -> {
                 NamespaceDescriptor namespace = schema.namespace(name.last());
                 if (namespace == null && !name.last().equals(Schema.PUBLIC)) {
-                    Namespaces.require(name.last(), schema, 0);
-                    throw TableBuilder.unsupported("rights upon this schema", name.position());
+                    DdlErrors.requireSchema(name.last(), schema, 0);
+                    throw DdlErrors.unsupported("rights upon this schema", name.position());
                 }
                 long oid = namespace == null ? Schema.PUBLIC_OID : namespace.oid();
                 return new Target(oid, kind, name.last(), null);
@@ -337,7 +336,7 @@ final class Grants {
         for (Name name : statement.roles()) {
             long role = roles.oid(name, changes.open());
             if (role == Roles.SUPERUSER) {
-                throw TableBuilder.unsupported("what the superuser owns", name.position());
+                throw DdlErrors.unsupported("what the superuser owns", name.position());
             }
             for (RightsDescriptor rights :
                     List.copyOf(changes.open().objects().rights().values())) {
@@ -346,7 +345,7 @@ final class Grants {
                         changeOwner(rights.object(), receiver, session);
                     }
                 } else if (rights.owner() == role) {
-                    throw TableBuilder.unsupported(
+                    throw DdlErrors.unsupported(
                             "DROP OWNED BY a role that owns objects", name.position());
                 } else if (Roles.concerns(rights, role)) {
                     List<Grant> grants = new ArrayList<>(rights.grants());

@@ -44,7 +44,7 @@ final class IdentityChanges {
             throw wrong(column, found, "is not an identity column");
         }
         if (!set.options().isEmpty()) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "changing the sequence of an identity column", set.position());
         }
         session.changes().takeOver(List.of(found));

@@ -267,7 +267,7 @@ final class IndexChanges {
 
     private static void refuseUnsupported(CreateIndex statement, DdlSession session) {
         if (statement.nullsNotDistinct()) {
-            throw TableBuilder.unsupported("NULLS NOT DISTINCT", statement.position());
+            throw DdlErrors.unsupported("NULLS NOT DISTINCT", statement.position());
         }
         switch (statement.method()) {
             case "btree" -> {
@@ -275,12 +275,12 @@ final class IndexChanges {
             }
             case "hash", "brin" -> takeOtherMethod(statement, session);
             default ->
-                    throw TableBuilder.unsupported(
+                    throw DdlErrors.unsupported(
                             "access method \"" + statement.method() + "\"", statement.position());
         }
         for (IndexElement element : statement.elements()) {
             if (element.collation() != null && !element.collation().last().equals("C")) {
-                throw TableBuilder.unsupported("COLLATE in an index", element.position());
+                throw DdlErrors.unsupported("COLLATE in an index", element.position());
             }
         }
         statement.include().forEach(IndexChanges::refuseMore);

@@ -129,7 +129,7 @@ final class LikeClause {
         if (index.isPartial()
                 || index.columnIds().stream()
                         .anyMatch(id -> table.columns().get(table.positionOf(id)).isHidden())) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "LIKE … INCLUDING INDEXES of a partial index or one on an expression",
                     clause.position());
         }

@@ -53,31 +53,19 @@ final class Namespaces {
         }
     }
 
-    /// 3F000 where there is none of that name.
-    static void require(String name, Schema schema, int position) {
-        if (!schema.hasNamespace(name)) {
-            throw missing(name).withPosition(position);
-        }
-    }
-
-    static QuorateException missing(String name) {
-        return new QuorateException(
-                ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
-    }
-
     /// ALTER SCHEMA … RENAME TO.
     static void rename(String from, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
         Schema known = changes.known();
         NamespaceDescriptor found = known.namespace(from);
         if (found == null) {
-            require(from, known, 0);
-            throw TableBuilder.unsupported("renaming schema " + from, 0);
+            DdlErrors.requireSchema(from, known, 0);
+            throw DdlErrors.unsupported("renaming schema " + from, 0);
         }
         refuseReserved(to);
         changes.takeOver(tablesIn(from, known));
         Schema locked = changes.open();
-        require(from, locked, 0);
+        DdlErrors.requireSchema(from, locked, 0);
         if (locked.hasNamespace(to)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_SCHEMA, "schema \"" + to + "\" already exists");
@@ -123,7 +111,7 @@ final class Namespaces {
     static boolean move(ObjectKind kind, QualifiedName name, Name schema, DdlSession session) {
         SchemaTransaction changes = session.changes();
         String to = schema.text();
-        Relation relation = DdlExecutor.find(name, session);
+        Relation relation = Relations.find(name, session);
         if (relation == null) {
             return moveSequence(kind, name, schema, session);
         }
@@ -143,7 +131,7 @@ final class Namespaces {
                             ErrorCode.INSUFFICIENT_PRIVILEGE,
                             "permission denied: \"" + view.name() + "\" is a system catalog");
         }
-        require(to, changes.open(), schema.position());
+        DdlErrors.requireSchema(to, changes.open(), schema.position());
         return true;
     }
 
@@ -153,7 +141,7 @@ final class Namespaces {
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "cannot move objects into or out of temporary schemas");
         }
-        require(to.text(), session.changes().known(), to.position());
+        DdlErrors.requireSchema(to.text(), session.changes().known(), to.position());
         return !from.equals(to.text());
     }
 

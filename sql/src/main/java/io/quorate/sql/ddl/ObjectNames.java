@@ -54,8 +54,7 @@ final class ObjectNames {
             boolean taken =
                     schema.tables().stream()
                             .anyMatch(each ->
-                                    each.schema().equals(inSchema)
-                                            && ConstraintChanges.hasConstraint(each, name));
+                                    each.schema().equals(inSchema) && each.hasConstraint(name));
             if (!taken && given.add(name)) {
                 return name;
             }

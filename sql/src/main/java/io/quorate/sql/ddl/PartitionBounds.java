@@ -43,8 +43,7 @@ final class PartitionBounds {
                 switch (by.strategy()) {
                     case "list" -> Strategy.LIST;
                     case "range" -> Strategy.RANGE;
-                    case "hash" ->
-                            throw TableBuilder.unsupported("PARTITION BY HASH", by.position());
+                    case "hash" -> throw DdlErrors.unsupported("PARTITION BY HASH", by.position());
                     default ->
                             throw new QuorateException(
                                             ErrorCode.INVALID_PARAMETER_VALUE,
@@ -65,10 +64,10 @@ final class PartitionBounds {
 
     private static String key(IndexElement element, TableDescriptor table, DdlSession session) {
         if (element.collation() != null) {
-            TableBuilder.refuseCollation(element.collation());
+            DdlErrors.refuseCollation(element.collation());
         }
         if (element.operatorClass() != null) {
-            throw TableBuilder.unsupported("an operator class in PARTITION BY", element.position());
+            throw DdlErrors.unsupported("an operator class in PARTITION BY", element.position());
         }
         for (String name : StoredExpressions.columns(element.expression())) {
             ColumnDescriptor column = table.column(name);

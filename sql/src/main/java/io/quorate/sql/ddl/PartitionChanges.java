@@ -25,7 +25,9 @@ import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Makes, attaches, detaches and drops partitions. As they are only names for some of a table's rows, making
 /// one costs nothing; rows are written when a table becomes a partition or the other way round, and deleted
@@ -48,7 +50,7 @@ final class PartitionChanges {
     void create(CreateTable statement, String schema, DdlSession session) {
         TableStatement.PartitionOf of = Objects.requireNonNull(statement.partitionOf());
         if (!statement.elements().isEmpty()) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "a definition of a partition's own",
                     statement.elements().getFirst().position());
         }
@@ -85,7 +87,7 @@ final class PartitionChanges {
     /// ALTER TABLE … ATTACH PARTITION: the rows of a table move to where those of its new parent are.
     void attach(AlterAction.AttachPartition attach, QualifiedName name, DdlSession session) {
         Parted parent = parted(name, session);
-        TableDescriptor found = DdlExecutor.findTable(attach.table(), session);
+        TableDescriptor found = Relations.findTable(attach.table(), session);
         if (found == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE,
@@ -144,10 +146,10 @@ final class PartitionChanges {
     void detach(
             AlterAction.DetachPartition detach,
             QualifiedName name,
-            DdlExecutor tables,
+            Function<CreateTable, @Nullable TableDescriptor> createTable,
             DdlSession session) {
         Parted parent = parted(name, session);
-        Relation found = DdlExecutor.find(detach.table(), session);
+        Relation found = Relations.find(detach.table(), session);
         if (!(found instanceof TablePart part) || part.parent() != parent.oid()) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE,
@@ -168,8 +170,7 @@ final class PartitionChanges {
                                         + " (LIKE "
                                         + named(table)
                                         + " INCLUDING ALL)");
-        TableDescriptor own =
-                Objects.requireNonNull(tables.createTable((CreateTable) made, session));
+        TableDescriptor own = Objects.requireNonNull(createTable.apply((CreateTable) made));
         List<ColumnDescriptor> columns = new ArrayList<>();
         part.columns().forEach(column -> columns.add(ColumnChanges.columnOf(own, column.name())));
         columns.addAll(own.columns().subList(columns.size(), own.columns().size()));
@@ -206,7 +207,7 @@ final class PartitionChanges {
     static TableStatement.CreateIndex ofTable(
             TableStatement.CreateIndex statement, TablePart part) {
         if (part.partition().parts() != null && statement.unique()) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "a unique index on a partition that is parted itself", statement.position());
         }
         Expression fits = Parser.parseExpression(part.condition());
@@ -309,7 +310,7 @@ final class PartitionChanges {
     /// Foreign keys lead to the table as a whole: what would become of those to rows that go is not said.
     private static void refuseReferred(TablePart part, DdlSession session) {
         if (!session.changes().known().referencesTo(part.table()).isEmpty()) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "taking away a partition of a table that foreign keys refer to", 0);
         }
     }
@@ -389,7 +390,7 @@ final class PartitionChanges {
                 || !hasKeysOf(table, parent)
                 || !schema.referencesTo(table).isEmpty()
                 || !ViewDependencies.readersOf(table.oid(), 0, schema).isEmpty()) {
-            throw TableBuilder.unsupported(
+            throw DdlErrors.unsupported(
                     "attaching a table with constraints of its own, or that others need", 0);
         }
     }
@@ -424,7 +425,7 @@ final class PartitionChanges {
     }
 
     private static Parted parted(QualifiedName name, DdlSession session) {
-        Relation found = DdlExecutor.find(name, session);
+        Relation found = Relations.find(name, session);
         if (found == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE,

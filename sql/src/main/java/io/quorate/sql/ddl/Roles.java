@@ -194,7 +194,7 @@ final class Roles {
         long role = oid(group, changes.open());
         RoleDescriptor joining = changeable(member, session);
         if (role == SUPERUSER) {
-            throw TableBuilder.unsupported("a member of the superuser", group.position());
+            throw DdlErrors.unsupported("a member of the superuser", group.position());
         }
         if (reaches(role, joining.oid(), changes.open())) {
             throw new QuorateException(
@@ -277,7 +277,7 @@ final class Roles {
                 case "sysid" -> session.notice("00000", "SYSID can no longer be specified");
                 case "password" -> {
                     if (option.value() != null) {
-                        throw TableBuilder.unsupported("PASSWORD", option.position());
+                        throw DdlErrors.unsupported("PASSWORD", option.position());
                     }
                 }
                 default -> {
@@ -338,7 +338,7 @@ final class Roles {
     private RoleDescriptor changeable(Name name, DdlSession session) {
         Schema schema = session.changes().open();
         if (oid(name, schema) == SUPERUSER) {
-            throw TableBuilder.unsupported("changing the superuser", name.position());
+            throw DdlErrors.unsupported("changing the superuser", name.position());
         }
         RoleDescriptor role = schema.role(name.text());
         if (role == null) {

@@ -36,13 +36,13 @@ final class SequenceBuilder {
                 case SequenceOption.Cycle cycle -> cycles = cycle.cycle();
                 case SequenceOption.OwnedBy owned -> {
                     if (owned.column() != null) {
-                        throw TableBuilder.unsupported("OWNED BY", owned.position());
+                        throw DdlErrors.unsupported("OWNED BY", owned.position());
                     }
                 }
                 case SequenceOption.Restart restart ->
-                        throw TableBuilder.unsupported("RESTART", restart.position());
+                        throw DdlErrors.unsupported("RESTART", restart.position());
                 case SequenceOption.SequenceName named ->
-                        throw TableBuilder.unsupported("SEQUENCE NAME", named.position());
+                        throw DdlErrors.unsupported("SEQUENCE NAME", named.position());
             }
         }
         long increment = numbers.getOrDefault(NumberKind.INCREMENT, 1L);

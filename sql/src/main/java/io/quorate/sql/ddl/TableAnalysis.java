@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TableStatistics;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.fragment.FragmentCodec;
+import io.quorate.sql.fragment.Pushdown;
 import io.quorate.sql.fragment.SampleRun;
 import io.quorate.sql.fragment.SampledRows;
 import io.quorate.sql.row.ColumnSource;
@@ -94,7 +95,7 @@ final class TableAnalysis {
         SqlType known =
                 type.kind() == TypeKind.ENUM
                         ? SqlType.INT8
-                        : FragmentCodec.isPortable(type) ? type : SqlType.BYTEA;
+                        : Pushdown.isPortable(type) ? type : SqlType.BYTEA;
         return switch (source) {
             case ColumnSource.Key key ->
                     new ColumnSource.Key(key.position(), known == SqlType.INT8 ? known : type);
@@ -112,7 +113,7 @@ final class TableAnalysis {
     private void read(Transaction transaction) {
         KeyRange range = Keys.ofIndex(table, table.primary());
         ProgramCursor pieces =
-                fragment.keyTypes().stream().allMatch(FragmentCodec::isPortable)
+                fragment.keyTypes().stream().allMatch(Pushdown::isPortable)
                         ? transaction.run(List.of(range), Program.of(FragmentCodec.write(fragment)))
                         : null;
         if (pieces == null) {

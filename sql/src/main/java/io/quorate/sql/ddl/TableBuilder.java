@@ -17,7 +17,6 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.Datums;
@@ -102,10 +101,10 @@ final class TableBuilder {
         String name = definition.name().text();
         refuseTaken(name, definition.position());
         if (definition.collation() != null) {
-            refuseCollation(definition.collation());
+            DdlErrors.refuseCollation(definition.collation());
         }
         if (definition.type() == null) {
-            throw unsupported("CREATE TABLE OF", definition.position());
+            throw DdlErrors.unsupported("CREATE TABLE OF", definition.position());
         }
         int id = nextColumnId++;
         SqlType serial = SERIALS.get(definition.type().name().last().toLowerCase(Locale.ROOT));
@@ -202,13 +201,15 @@ final class TableBuilder {
                     references.add(
                             new PendingReference(
                                     key, key.columns().stream().map(Name::text).toList()));
-            case Constraint.Exclude exclude -> throw unsupported("EXCLUDE", exclude.position());
+            case Constraint.Exclude exclude ->
+                    throw DdlErrors.unsupported("EXCLUDE", exclude.position());
             case Constraint.NotNull _,
                     Constraint.Null _,
                     Constraint.Default _,
                     Constraint.Generated _,
                     Constraint.Identity _ ->
-                    throw unsupported("this constraint on a table", constraint.position());
+                    throw DdlErrors.unsupported(
+                            "this constraint on a table", constraint.position());
         }
     }
 
@@ -222,7 +223,7 @@ final class TableBuilder {
 
     private void check(Constraint.Check check) {
         if (check.noInherit()) {
-            throw unsupported("NO INHERIT", check.position());
+            throw DdlErrors.unsupported("NO INHERIT", check.position());
         }
         checks.add(new PendingCheck(check.name(), check.condition()));
     }
@@ -387,7 +388,7 @@ final class TableBuilder {
     /// 42704 for a type whose values have no order.
     static void requireIndexable(ColumnDescriptor column) {
         if (column.type().kind() == TypeKind.RECORD) {
-            throw unsupported("an index on a composite type", 0);
+            throw DdlErrors.unsupported("an index on a composite type", 0);
         }
         if (!Datums.isComparable(column.type())) {
             throw new QuorateException(
@@ -444,7 +445,8 @@ final class TableBuilder {
                 references.add(new PendingReference(key, List.of(column.name())));
                 yield column;
             }
-            case Constraint.Exclude exclude -> throw unsupported("EXCLUDE", exclude.position());
+            case Constraint.Exclude exclude ->
+                    throw DdlErrors.unsupported("EXCLUDE", exclude.position());
         };
     }
 
@@ -467,13 +469,13 @@ final class TableBuilder {
 
     private void key(Constraint.Key key, List<String> keyColumns) {
         if (key.usingIndex() != null) {
-            throw unsupported("USING INDEX", key.position());
+            throw DdlErrors.unsupported("USING INDEX", key.position());
         }
         if (key.nullsNotDistinct()) {
-            throw unsupported("NULLS NOT DISTINCT", key.position());
+            throw DdlErrors.unsupported("NULLS NOT DISTINCT", key.position());
         }
         if (key.primary() && key.deferral() == Constraint.Deferral.INITIALLY_DEFERRED) {
-            throw unsupported("INITIALLY DEFERRED of a primary key", key.position());
+            throw DdlErrors.unsupported("INITIALLY DEFERRED of a primary key", key.position());
         }
         StorageHints.accept(key.storage(), key.tablespace(), session);
         keys.add(
@@ -512,17 +514,5 @@ final class TableBuilder {
 
     private static String nextOf(SequenceDescriptor sequence) {
         return "nextval(" + BoundSql.constant(SqlType.REGCLASS, sequence.oid()) + ")";
-    }
-
-    static void refuseCollation(QualifiedName collation) {
-        if (!List.of("C", "POSIX", "default").contains(collation.last())) {
-            throw unsupported("COLLATE " + collation.last(), collation.position());
-        }
-    }
-
-    static QuorateException unsupported(String clause, int position) {
-        return new QuorateException(
-                        ErrorCode.FEATURE_NOT_SUPPORTED, clause + " is not supported yet")
-                .withPosition(position);
     }
 }

@@ -148,7 +148,7 @@ final class TableChanges {
                     AlterAction.DetachPartition _,
                     AlterAction.AttachIndex _,
                     AlterAction.Unsupported _ ->
-                    throw TableBuilder.unsupported("this form of ALTER TABLE", action.position());
+                    throw DdlErrors.unsupported("this form of ALTER TABLE", action.position());
         }
     }
 
@@ -165,7 +165,7 @@ final class TableChanges {
                     .withPosition(add.column().position());
         }
         SchemaTransaction changes = session.changes();
-        List<TableDescriptor> concerned = DdlExecutor.referencedTables(add, session);
+        List<TableDescriptor> concerned = Relations.referencedTables(add, session);
         concerned.add(found);
         changes.takeOver(concerned);
         TableDescriptor table = current(changes, found);

@@ -34,7 +34,7 @@ final class TypeAlterations {
         Schema known = session.changes().known();
         TypeDescriptor type = find(name, known, session);
         String schema = toSchema == null ? type.schema() : toSchema;
-        Namespaces.require(schema, known, name.position());
+        DdlErrors.requireSchema(schema, known, name.position());
         if (schema.equals(toSchema) && schema.equals(type.schema())) {
             return;
         }
@@ -119,7 +119,7 @@ final class TypeAlterations {
             }
         }
         if (fields.isEmpty()) {
-            throw TableBuilder.unsupported("a type without attributes", 0);
+            throw DdlErrors.unsupported("a type without attributes", 0);
         }
         return type.withFields(fields, next);
     }

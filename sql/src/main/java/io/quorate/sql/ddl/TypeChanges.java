@@ -80,7 +80,7 @@ final class TypeChanges {
     private static void refuse(
             AlterType action, ColumnDescriptor column, TableDescriptor table, DdlSession session) {
         if (action.collation() != null) {
-            TableBuilder.refuseCollation(action.collation());
+            DdlErrors.refuseCollation(action.collation());
         }
         if (column.isGenerated() && action.using() != null) {
             throw new QuorateException(

@@ -39,7 +39,7 @@ final class TypeResolver {
             return made.type();
         }
         if (made instanceof TypeDescriptor.DomainType) {
-            throw TableBuilder.unsupported("an array of a domain", written.position());
+            throw DdlErrors.unsupported("an array of a domain", written.position());
         }
         return Check.present(SqlType.arrayOf(made.type()), "an enum has a type of arrays");
     }

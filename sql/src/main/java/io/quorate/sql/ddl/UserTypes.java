@@ -67,17 +67,17 @@ final class UserTypes {
                         "column \"" + fieldName + "\" specified more than once");
             }
             if (attribute.collation() != null) {
-                TableBuilder.refuseCollation(attribute.collation());
+                DdlErrors.refuseCollation(attribute.collation());
             }
             if (TypeResolver.made(attribute.type(), schema, session.searchPath())
                     instanceof DomainType) {
-                throw TableBuilder.unsupported("an attribute of a domain", attribute.position());
+                throw DdlErrors.unsupported("an attribute of a domain", attribute.position());
             }
             SqlType type = TypeResolver.resolve(attribute.type(), schema, session.searchPath());
             fields.add(new SqlType.Field(fields.size() + 1, fieldName, type));
         }
         if (fields.isEmpty()) {
-            throw TableBuilder.unsupported("a type without attributes", statement.position());
+            throw DdlErrors.unsupported("a type without attributes", statement.position());
         }
         long arrayOid = meta.allocateIds(1);
         long oid = meta.allocateIds(1);
@@ -205,11 +205,11 @@ final class UserTypes {
         Schema schema = changes.open();
         String name = free(statement.name(), schemaName, schema);
         if (statement.collation() != null) {
-            throw TableBuilder.unsupported("COLLATE on a domain", statement.position());
+            throw DdlErrors.unsupported("COLLATE on a domain", statement.position());
         }
         TypeDescriptor below = TypeResolver.made(statement.type(), schema, session.searchPath());
         if (below instanceof DomainType) {
-            throw TableBuilder.unsupported("a domain over a domain", statement.position());
+            throw DdlErrors.unsupported("a domain over a domain", statement.position());
         }
         SqlType base = TypeResolver.resolve(statement.type(), schema, session.searchPath());
         boolean notNull = false;
@@ -230,7 +230,7 @@ final class UserTypes {
                                     sql));
                 }
                 default ->
-                        throw TableBuilder.unsupported(
+                        throw DdlErrors.unsupported(
                                 "this constraint on a domain", constraint.position());
             }
         }

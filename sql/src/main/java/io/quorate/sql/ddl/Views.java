@@ -146,7 +146,7 @@ final class Views {
     private static void checkOptions(CreateView statement, DdlSession session) {
         int position = statement.position();
         if (statement.recursive()) {
-            throw TableBuilder.unsupported("CREATE RECURSIVE VIEW", position);
+            throw DdlErrors.unsupported("CREATE RECURSIVE VIEW", position);
         }
         for (Option option : statement.options()) {
             switch (option.name()) {

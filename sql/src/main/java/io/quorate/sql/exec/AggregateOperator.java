@@ -35,7 +35,7 @@ final class AggregateOperator implements Operator {
     AggregateOperator(Operator input, PlanNode.Aggregate node, Frame frame) {
         this.input = input;
         this.node = node;
-        this.groups = Computed.evaluators(node.groups());
+        this.groups = frame.evaluators(node.groups());
         this.frame = frame;
     }
 

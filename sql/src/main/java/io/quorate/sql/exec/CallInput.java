@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 final class CallInput {
     private final PlanNode.GroupedCall grouped;
     private final Evaluator[] arguments;
+    private final @Nullable Evaluator filter;
     private final Frame frame;
 
     CallInput(PlanNode.GroupedCall grouped, Frame frame) {
         this.grouped = grouped;
-        this.arguments = Computed.evaluators(grouped.arguments());
+        this.arguments = frame.evaluators(grouped.arguments());
+        this.filter = frame.optionalEvaluator(grouped.filter());
         this.frame = frame;
     }
 
@@ -20,7 +22,7 @@ final class CallInput {
     }
 
     boolean takes(@Nullable Object[] row) {
-        return Operators.passes(grouped.filter(), frame, row);
+        return filter == null || filter.holds(frame, row);
     }
 
     @Nullable Object[] arguments(@Nullable Object[] row) {

@@ -11,12 +11,12 @@ abstract class ChangeOperator implements Operator {
     static final int LOCK_BATCH_KEYS = 512;
 
     private final Frame frame;
-    private final @Nullable List<Computed> returning;
+    private final @Nullable List<Scalar> returning;
     private @Nullable HeldRows returned;
     private @Nullable RowSource giving;
     private long affected;
 
-    ChangeOperator(Frame frame, @Nullable List<Computed> returning) {
+    ChangeOperator(Frame frame, @Nullable List<Scalar> returning) {
         this.frame = frame;
         this.returning = returning;
     }
@@ -41,10 +41,10 @@ abstract class ChangeOperator implements Operator {
         }
     }
 
-    private @Nullable Object[] returned(List<Computed> expressions, @Nullable Object[] row) {
+    private @Nullable Object[] returned(List<Scalar> expressions, @Nullable Object[] row) {
         @Nullable Object[] values = new Object[expressions.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] = expressions.get(i).evaluate(frame, row);
+            values[i] = frame.evaluate(expressions.get(i), row);
         }
         return values;
     }

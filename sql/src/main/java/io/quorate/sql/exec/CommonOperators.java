@@ -17,7 +17,7 @@ final class CommonOperators {
         WithOperator(PlanNode.With node, Frame frame) {
             this.node = node;
             this.frame = frame;
-            this.body = Operators.create(node.body(), frame);
+            this.body = frame.operator(node.body());
         }
 
         Operator body() {

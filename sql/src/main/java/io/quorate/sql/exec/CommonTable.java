@@ -72,7 +72,7 @@ final class CommonTable implements Frame.Resource {
         try {
             Operator running = source;
             if (running == null) {
-                running = Operators.create(plan, frame);
+                running = frame.operator(plan);
                 source = running;
                 running.open();
             }

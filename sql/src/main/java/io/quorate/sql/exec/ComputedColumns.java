@@ -6,17 +6,19 @@ import org.jspecify.annotations.Nullable;
 /// Computes the hidden columns of rows that are read outside of a plan.
 public final class ComputedColumns {
     private final List<PlanNode.GeneratedColumn> columns;
+    private final Evaluators evaluators;
 
     public ComputedColumns(List<PlanNode.GeneratedColumn> columns) {
         this.columns = List.copyOf(columns);
+        this.evaluators = PlanCompiler.compileGenerated(columns);
     }
 
     /// Sets them in a row of the table.
     public void fill(@Nullable Object[] row, ExecutionContext context) {
-        Frame frame = Frame.ofStatement(new Run(context));
+        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks());
         for (PlanNode.GeneratedColumn column : columns) {
             if (column.hidden()) {
-                row[column.position()] = column.value().evaluate(frame, row);
+                row[column.position()] = frame.evaluate(column.value(), row);
             }
         }
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param system what the system views look at; null where none is read
 /// @param hiddenRowNumbers numbers for rows without a primary key, unique in the transaction
 /// @param workspace where rows are held; whoever made it closes it after the run
-/// @param deferred takes what deferred constraints are owed; null where all is checked by the statement
+/// @param deferred takes the checks of deferred constraints; null where all is checked by the statement
 /// @param meter measures the run, if anyone asked for that
 /// @param stages has parts of the plan carried out by several nodes; null where all is done here
 public record ExecutionContext(
@@ -25,7 +25,7 @@ public record ExecutionContext(
         @Nullable SystemContext system,
         IntSupplier hiddenRowNumbers,
         Workspace workspace,
-        @Nullable DeferredDuties deferred,
+        @Nullable DeferredChecks deferred,
         @Nullable Meter meter,
         @Nullable Stages stages) {
     /// Of a part of a plan, where there is no session.
@@ -54,7 +54,7 @@ public record ExecutionContext(
             SystemContext system,
             IntSupplier hiddenRowNumbers,
             Workspace workspace,
-            @Nullable DeferredDuties deferred) {
+            @Nullable DeferredChecks deferred) {
         this(
                 transaction,
                 parameters,

@@ -168,15 +168,12 @@ final class Explainer {
         text(join.residual(), "Join Filter", pairNames(join), subplans);
     }
 
-    private void filter(@Nullable Computed condition, List<String> names, List<Subplan> subplans) {
+    private void filter(@Nullable Scalar condition, List<String> names, List<Subplan> subplans) {
         text(condition, "Filter", names, subplans);
     }
 
     private void text(
-            @Nullable Computed condition,
-            String title,
-            List<String> names,
-            List<Subplan> subplans) {
+            @Nullable Scalar condition, String title, List<String> names, List<Subplan> subplans) {
         if (condition != null) {
             register(condition, subplans);
             line(
@@ -188,8 +185,8 @@ final class Explainer {
         }
     }
 
-    private void register(Computed computed, List<Subplan> subplans) {
-        for (Subplan subplan : computed.subplans()) {
+    private void register(Scalar scalar, List<Subplan> subplans) {
+        for (Subplan subplan : scalar.subplans()) {
             nameOf(subplan.subquery(), subplan.isIndependent());
             subplans.add(subplan);
         }
@@ -319,7 +316,7 @@ final class Explainer {
                 : pairNames(join);
     }
 
-    private static List<String> texts(List<Computed> expressions, List<String> names) {
+    private static List<String> texts(List<Scalar> expressions, List<String> names) {
         return expressions.stream().map(each -> ExprText.of(each.expr(), names)).toList();
     }
 

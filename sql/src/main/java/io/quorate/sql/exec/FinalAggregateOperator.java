@@ -74,7 +74,7 @@ final class FinalAggregateOperator implements Operator {
         } else {
             groups.clear();
             memory.close();
-            Operator whole = Operators.create(node.aggregate(), frame);
+            Operator whole = frame.operator(node.aggregate());
             restrictions.forEach(each -> whole.restrict(each.slot(), each.keys()));
             instead = whole;
             whole.open();

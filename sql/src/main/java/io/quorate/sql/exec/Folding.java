@@ -1,6 +1,5 @@
 package io.quorate.sql.exec;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
@@ -17,10 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Computes what is the same in every run when the plan is made. What fails is left to the run that
 /// computes it, if one ever does: the error is that run's.
 public final class Folding {
-    private static final Compiler COMPILER =
-            new Compiler(query -> {
-                throw Check.unreachable("a query is no constant");
-            });
 
     private Folding() {}
 
@@ -37,7 +32,7 @@ public final class Folding {
 
     /// The value of an immutable expression over constants, or null where computing it fails.
     public static @Nullable Constant tryCompute(Expr expr) {
-        Evaluator evaluator = COMPILER.compile(expr).evaluator();
+        Evaluator evaluator = ExpressionCompiler.evaluatorOf(expr);
         try {
             Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
             return new Constant(counted(evaluator.evaluate(frame, Evaluator.NO_ROW)), expr.type());
@@ -50,7 +45,7 @@ public final class Folding {
     ///
     /// @param expr over a row that has the value in every slot that it reads
     public static List<@Nullable Object> computeAll(Expr expr, List<Object> values) {
-        Evaluator evaluator = COMPILER.compile(Exprs.mapSlots(expr, _ -> 0)).evaluator();
+        Evaluator evaluator = ExpressionCompiler.evaluatorOf(Exprs.mapSlots(expr, _ -> 0));
         Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
         List<@Nullable Object> results = new ArrayList<>(values.size());
         for (Object value : values) {

@@ -63,6 +63,37 @@ final class Frame {
         return call;
     }
 
+    /// A new operator that runs the node in this invocation.
+    Operator operator(PlanNode node) {
+        return run().operators().create(node, this);
+    }
+
+    /// The compiled form of an expression of the running plan. A hash lookup: tight loops keep the result.
+    Evaluator evaluator(Scalar scalar) {
+        return run().evaluators().of(scalar);
+    }
+
+    @Nullable Evaluator optionalEvaluator(@Nullable Scalar scalar) {
+        return scalar == null ? null : evaluator(scalar);
+    }
+
+    Evaluator[] evaluators(List<Scalar> scalars) {
+        Evaluator[] evaluators = new Evaluator[scalars.size()];
+        for (int i = 0; i < evaluators.length; i++) {
+            evaluators[i] = evaluator(scalars.get(i));
+        }
+        return evaluators;
+    }
+
+    @Nullable Object evaluate(Scalar scalar, @Nullable Object[] row) {
+        return evaluator(scalar).evaluate(this, row);
+    }
+
+    /// Whether an optional condition lets a row pass.
+    boolean passes(@Nullable Scalar condition, @Nullable Object[] row) {
+        return condition == null || evaluator(condition).holds(this, row);
+    }
+
     @Nullable Object argument(int index) {
         return arguments[index];
     }

@@ -82,7 +82,7 @@ final class GatherOperator implements Operator {
         if (gathering == null) {
             Operator local = new TableScanOperator(node.scan(), range, frame);
             Meter meter = frame.context().meter();
-            scan = meter == null ? local : meter.measured(node.scan(), local);
+            scan = meter == null ? local : new MeasuredOperator(local, meter, node.scan());
             scan.open();
         }
     }
@@ -101,7 +101,7 @@ final class GatherOperator implements Operator {
                                 TableScanOperator.rangeOf(node.scan()).end());
             }
             @Nullable Object[] values = TableScanOperator.decode(node.scan().table(), false, found);
-            if (Operators.passes(node.scan().filter(), frame, values)) {
+            if (frame.passes(node.scan().filter(), values)) {
                 probedRows++;
                 return values;
             }

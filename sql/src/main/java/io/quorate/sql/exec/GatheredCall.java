@@ -55,7 +55,7 @@ final class GatheredCall {
         AggregateCall call = input.grouped().call();
         this.input = input;
         this.isDistinct = call.distinct();
-        this.orderKeys = Computed.evaluators(input.grouped().orderKeys());
+        this.orderKeys = frame.evaluators(input.grouped().orderKeys());
         this.count = input.grouped().arguments().size();
         this.frame = frame;
         List<SortKey> keys = new ArrayList<>();

@@ -76,8 +76,8 @@ final class Gathering implements AutoCloseable {
     private static @Nullable List<Expr> arguments(PlanNode.Gather node, Frame frame) {
         List<Expr> values = new ArrayList<>();
         try {
-            for (Computed argument : node.arguments()) {
-                Object value = argument.evaluate(frame, Evaluator.NO_ROW);
+            for (Scalar argument : node.arguments()) {
+                Object value = frame.evaluate(argument, Evaluator.NO_ROW);
                 values.add(new Expr.Constant(value, argument.expr().type()));
             }
             return values;

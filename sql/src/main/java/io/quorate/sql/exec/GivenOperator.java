@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes on rows from outside.
 final class GivenOperator implements Operator {
-    private RowOrigin origin;
+    private GivenRows origin;
     private @Nullable RowSource rows;
 
-    GivenOperator(PlanNode.Given node) {
-        origin = node.origin();
+    GivenOperator(GivenRows origin) {
+        this.origin = origin;
     }
 
     @Override

@@ -80,7 +80,7 @@ final class GroupTable {
             if (!hasRoomFor(own)) {
                 Partitions parts = others == null ? new Partitions(files, level) : others;
                 others = parts;
-                parts.add(hash, Operators.joined(row, values));
+                parts.add(hash, RowArrays.joined(row, values));
                 return;
             }
             group = newGroup(hash, own);

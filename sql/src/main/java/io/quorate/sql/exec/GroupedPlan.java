@@ -14,8 +14,8 @@ import java.util.List;
 /// @param worthwhileRuns after how many runs for single arguments as much was spent as this costs
 public record GroupedPlan(
         PlanNode plan,
-        List<Computed> keys,
+        List<Scalar> keys,
         List<SqlType> keyTypes,
         List<AggregateCall> calls,
-        Computed value,
+        Scalar value,
         long worthwhileRuns) {}

@@ -20,16 +20,16 @@ final class GroupedResults {
     private final Evaluator[] keys;
     private final Map<GroupKey, @Nullable Object[]> results = new HashMap<>();
 
-    private GroupedResults(GroupedPlan grouped) {
+    private GroupedResults(GroupedPlan grouped, Frame frame) {
         this.grouped = grouped;
         this.types = GroupKey.types(grouped.keyTypes());
-        this.keys = Computed.evaluators(grouped.keys());
+        this.keys = frame.evaluators(grouped.keys());
     }
 
     /// Null where there is no room for them, or a group cannot be computed: the subquery may never ask for that
     /// one.
     static @Nullable GroupedResults tryCompute(GroupedPlan grouped, Frame frame) {
-        GroupedResults results = new GroupedResults(grouped);
+        GroupedResults results = new GroupedResults(grouped, frame);
         Account account = frame.run().workspace().fixed();
         try {
             if (results.fill(frame, account)) {
@@ -46,7 +46,7 @@ final class GroupedResults {
     }
 
     private boolean fill(Frame frame, Account account) {
-        Operator operator = Operators.create(grouped.plan(), frame.invoke(Evaluator.NO_ROW));
+        Operator operator = frame.invoke(Evaluator.NO_ROW).operator(grouped.plan());
         try {
             operator.open();
             for (var row = operator.next(); row != null; row = operator.next()) {
@@ -70,7 +70,7 @@ final class GroupedResults {
     @Nullable Object valueIn(Frame frame) {
         @Nullable Object[] wanted = Evaluator.all(keys, frame, Evaluator.NO_ROW);
         @Nullable Object[] found = results.get(new GroupKey(types, wanted));
-        return grouped.value().evaluate(frame, found == null ? ofNoRows(frame) : found);
+        return frame.evaluate(grouped.value(), found == null ? ofNoRows(frame) : found);
     }
 
     private @Nullable Object[] ofNoRows(Frame frame) {

@@ -29,8 +29,8 @@ final class HashJoinOperator extends JoinOperator {
     HashJoinOperator(PlanNode.HashJoin node, Frame frame) {
         super(node, node.kind(), node.residual(), node.leftWidth(), node.rightWidth(), frame);
         this.node = node;
-        this.leftKeys = Computed.evaluators(node.leftKeys());
-        this.rightKeys = Computed.evaluators(node.rightKeys());
+        this.leftKeys = frame.evaluators(node.leftKeys());
+        this.rightKeys = frame.evaluators(node.rightKeys());
         this.types = GroupKey.types(node.keyTypes());
         this.keys = new KeyedEntries(types);
         this.isNumbered = types.length == 1 && isNumber(0);

@@ -32,7 +32,7 @@ public record IndexAccess(
     public record Span(IndexDescriptor index, List<List<Constraint>> columns) {}
 
     /// @param type of the operands, or of the array's elements
-    public record Constraint(KeyComparison comparison, List<Computed> operands, SqlType type) {}
+    public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
 
     public boolean isPoint() {
         return kind == Kind.POINTS;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class IndexScanOperator implements Operator {
     private final PlanNode.IndexScan node;
     private final Frame frame;
+    private final @Nullable Evaluator filter;
     private int expectedRows;
     private final IndexReader reader;
     private final boolean indexOnly;
@@ -14,6 +15,7 @@ final class IndexScanOperator implements Operator {
     IndexScanOperator(PlanNode.IndexScan node, Frame frame) {
         this.node = node;
         this.frame = frame;
+        this.filter = frame.optionalEvaluator(node.filter());
         this.indexOnly = node.isIndexOnly();
         this.reader = new IndexReader(node.table(), node.access(), indexOnly, frame);
     }
@@ -32,7 +34,7 @@ final class IndexScanOperator implements Operator {
     public @Nullable Object @Nullable [] next() {
         for (KeyValue found = reader.next(); found != null; found = reader.next()) {
             @Nullable Object[] row = decode(found);
-            if (Operators.passes(node.filter(), frame, row)) {
+            if (filter == null || filter.holds(frame, row)) {
                 return row;
             }
         }

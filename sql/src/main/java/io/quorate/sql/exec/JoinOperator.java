@@ -44,7 +44,7 @@ abstract class JoinOperator implements Operator {
     private final JoinKind kind;
     private final Operator left;
     private final Operator right;
-    private final @Nullable Computed condition;
+    private final @Nullable Evaluator condition;
     private final int leftWidth;
     private final int rightWidth;
     private final Frame frame;
@@ -87,15 +87,15 @@ abstract class JoinOperator implements Operator {
     JoinOperator(
             PlanNode node,
             JoinKind kind,
-            @Nullable Computed condition,
+            @Nullable Scalar condition,
             int leftWidth,
             int rightWidth,
             Frame frame) {
         this.node = node;
         this.kind = kind;
-        this.left = Operators.create(node.inputs().get(0), frame);
-        this.right = Operators.create(node.inputs().get(1), frame);
-        this.condition = condition;
+        this.left = frame.operator(node.inputs().get(0));
+        this.right = frame.operator(node.inputs().get(1));
+        this.condition = frame.optionalEvaluator(condition);
         this.leftWidth = leftWidth;
         this.rightWidth = rightWidth;
         this.frame = frame;
@@ -458,7 +458,7 @@ abstract class JoinOperator implements Operator {
             candidate = following(right);
             @Nullable Object[] both = held.behind(current, right);
             Cancellation.step();
-            if (!Operators.passes(condition, frame, both)) {
+            if (condition != null && !condition.holds(frame, both)) {
                 continue;
             }
             boolean isFirst = !leftMatched && noteMatch();
@@ -499,7 +499,7 @@ abstract class JoinOperator implements Operator {
     /// What becomes of a left row that nothing matches.
     private @Nullable Object @Nullable [] alone(@Nullable Object[] row) {
         return switch (kind) {
-            case LEFT, FULL -> Operators.joined(row, new Object[rightWidth]);
+            case LEFT, FULL -> RowArrays.joined(row, new Object[rightWidth]);
             case ANTI -> row;
             case INNER, RIGHT, SEMI -> null;
         };

@@ -164,8 +164,8 @@ final class KeyRanges {
         if (constraint.comparison() == KeyComparison.IS_NULL) {
             parts.add(part(column, null));
         }
-        for (Computed operand : constraint.operands()) {
-            Object value = operand.evaluate(frame, row);
+        for (Scalar operand : constraint.operands()) {
+            Object value = frame.evaluate(operand, row);
             if (constraint.comparison() == KeyComparison.ELEMENT
                     && value instanceof SqlArray array) {
                 for (int i = 0; i < array.size(); i++) {
@@ -193,7 +193,7 @@ final class KeyRanges {
         if (comparison == KeyComparison.NOT_NULL) {
             return KeyRange.ALL;
         }
-        Object operand = constraint.operands().getFirst().evaluate(frame, row);
+        Object operand = frame.evaluate(constraint.operands().getFirst(), row);
         if (operand == null) {
             return NOTHING;
         }

@@ -17,8 +17,8 @@ final class LateralJoinOperator implements Operator {
 
     LateralJoinOperator(PlanNode.LateralJoin node, Frame frame) {
         this.node = node;
-        this.left = Operators.create(node.left(), frame);
-        this.arguments = Computed.evaluators(node.arguments());
+        this.left = frame.operator(node.left());
+        this.arguments = frame.evaluators(node.arguments());
         this.frame = frame;
     }
 
@@ -45,8 +45,8 @@ final class LateralJoinOperator implements Operator {
             }
             @Nullable Object[] row = running.next();
             if (row != null) {
-                @Nullable Object[] both = Operators.joined(current, row);
-                if (Operators.passes(node.condition(), frame, both)) {
+                @Nullable Object[] both = RowArrays.joined(current, row);
+                if (frame.passes(node.condition(), both)) {
                     matched = true;
                     return both;
                 }
@@ -54,7 +54,7 @@ final class LateralJoinOperator implements Operator {
             }
             closeRight();
             if (!matched && node.kind() == JoinKind.LEFT) {
-                return Operators.joined(current, new Object[node.rightWidth()]);
+                return RowArrays.joined(current, new Object[node.rightWidth()]);
             }
         }
     }
@@ -68,7 +68,7 @@ final class LateralJoinOperator implements Operator {
         Cancellation.step();
         matched = false;
         invocation = frame.invoke(Evaluator.all(arguments, frame, row));
-        Operator opened = Operators.create(node.right(), invocation);
+        Operator opened = invocation.operator(node.right());
         right = opened;
         opened.open();
         return true;

@@ -57,7 +57,7 @@ final class LookupJoinOperator implements Operator {
 
     LookupJoinOperator(PlanNode.LookupJoin node, Frame frame) {
         this.node = node;
-        this.left = Operators.create(node.input(), frame);
+        this.left = frame.operator(node.input());
         this.frame = frame;
         this.table = node.table();
         this.indexOnly = node.isIndexOnly();
@@ -132,9 +132,9 @@ final class LookupJoinOperator implements Operator {
         for (@Nullable Object[] match = nextMatch(lookup);
                 match != null;
                 match = nextMatch(lookup)) {
-            if (Operators.passes(node.filter(), frame, match)) {
-                @Nullable Object[] both = Operators.joined(lookup.row(), match);
-                if (Operators.passes(node.residual(), frame, both)) {
+            if (frame.passes(node.filter(), match)) {
+                @Nullable Object[] both = RowArrays.joined(lookup.row(), match);
+                if (frame.passes(node.residual(), both)) {
                     return both;
                 }
             }

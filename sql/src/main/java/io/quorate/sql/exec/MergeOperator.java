@@ -61,7 +61,7 @@ final class MergeOperator extends ChangeOperator {
     private PlanNode.@Nullable MergeBranch branchOf(@Nullable Object[] row) {
         boolean matched = row[row.length - 1] != null;
         for (PlanNode.MergeBranch branch : node.branches()) {
-            if (branch.matched() == matched && Operators.passes(branch.condition(), frame(), row)) {
+            if (branch.matched() == matched && frame().passes(branch.condition(), row)) {
                 return branch;
             }
         }
@@ -78,7 +78,7 @@ final class MergeOperator extends ChangeOperator {
             case PlanNode.MergeAction.Insert insert -> {
                 @Nullable Object[] newRow = new Object[width];
                 for (int i = 0; i < width; i++) {
-                    newRow[i] = insert.row().get(i).evaluate(frame(), row);
+                    newRow[i] = frame().evaluate(insert.row().get(i), row);
                 }
                 writer.check(newRow);
                 yield new Change(null, null, writer.newKey(newRow), newRow);
@@ -86,7 +86,7 @@ final class MergeOperator extends ChangeOperator {
             case PlanNode.MergeAction.Update update -> {
                 @Nullable Object[] newRow = tableRow(row);
                 for (int i = 0; i < update.positions().length; i++) {
-                    newRow[update.positions()[i]] = update.values().get(i).evaluate(frame(), row);
+                    newRow[update.positions()[i]] = frame().evaluate(update.values().get(i), row);
                 }
                 writer.check(newRow);
                 ByteSlice key = keyOf(row);

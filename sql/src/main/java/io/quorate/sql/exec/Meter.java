@@ -17,6 +17,22 @@ public final class Meter {
         private long nanos;
         private @Nullable Footprint footprint;
 
+        void addRun() {
+            runs++;
+        }
+
+        void addRow() {
+            rows++;
+        }
+
+        void addNanos(long more) {
+            nanos += more;
+        }
+
+        void addNanosToFirstRow(long more) {
+            nanosToFirstRow += more;
+        }
+
         /// Of several runs the most is kept.
         void note(Footprint more) {
             footprint = footprint == null ? more : footprint.atLeast(more);
@@ -35,10 +51,10 @@ public final class Meter {
             return restrictedBy;
         }
 
-        private Stages.@Nullable Effort stages;
+        private @Nullable StageEffort stages;
 
         /// What it took to spread it over the nodes; null for a step that was not.
-        Stages.@Nullable Effort stages() {
+        @Nullable StageEffort stages() {
             return stages;
         }
 
@@ -72,6 +88,14 @@ public final class Meter {
         }
     }
 
+    /// What one run in stages took.
+    ///
+    /// @param attempts how often a task was begun: more than `tasks` where nodes were lost
+    /// @param bytes that the tasks left for each other
+    /// @param failure why it was done at the gateway after all; null where it was not
+    public record StageEffort(
+            int stages, int tasks, long attempts, long bytes, @Nullable String failure) {}
+
     private final LongSupplier clock;
     private final Map<PlanNode, Count> counts = new IdentityHashMap<>();
     private long keysRead;
@@ -85,6 +109,10 @@ public final class Meter {
     /// Rows and index entries that the regions read for the statement, except for its stages.
     public long keysRead() {
         return keysRead;
+    }
+
+    long nowNanos() {
+        return clock.getAsLong();
     }
 
     public boolean hasStages() {
@@ -140,7 +168,7 @@ public final class Meter {
     }
 
     /// A part of the plan was spread over the nodes, or that was tried.
-    public void staged(PlanNode.Staged part, Stages.Effort effort) {
+    public void staged(PlanNode.Staged part, StageEffort effort) {
         of(part).stages = effort;
         if (effort.failure() == null) {
             markElsewhere(part.input());
@@ -159,68 +187,5 @@ public final class Meter {
         count.isElsewhere = true;
         count.runs++;
         count.rows += rows;
-    }
-
-    Operator measured(PlanNode node, Operator operator) {
-        return new Measured(operator, of(node));
-    }
-
-    /// The operator itself, for whoever needs to know its kind.
-    static Operator unmeasured(Operator operator) {
-        return operator instanceof Measured measured ? measured.inner : operator;
-    }
-
-    private final class Measured implements Operator {
-        private final Operator inner;
-        private final Count count;
-        private long nanos;
-        private boolean gaveRow;
-
-        Measured(Operator inner, Count count) {
-            this.inner = inner;
-            this.count = count;
-        }
-
-        @Override
-        public void restrict(int slot, JoinKeys keys) {
-            inner.restrict(slot, keys);
-        }
-
-        @Override
-        public void expect(int rows) {
-            inner.expect(rows);
-        }
-
-        @Override
-        public void open() {
-            count.runs++;
-            long start = clock.getAsLong();
-            inner.open();
-            took(start);
-        }
-
-        @Override
-        public @Nullable Object @Nullable [] next() {
-            long start = clock.getAsLong();
-            @Nullable Object[] row = inner.next();
-            took(start);
-            if (!gaveRow) {
-                gaveRow = true;
-                count.nanosToFirstRow += nanos;
-            }
-            count.rows += row == null ? 0 : 1;
-            return row;
-        }
-
-        private void took(long start) {
-            long passed = clock.getAsLong() - start;
-            nanos += passed;
-            count.nanos += passed;
-        }
-
-        @Override
-        public void close() {
-            inner.close();
-        }
     }
 }

@@ -1,19 +1,30 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
-/// Makes the operator of each kind of step.
-final class Operators {
-    private Operators() {}
+/// Creates the operator for each kind of plan node.
+final class Operators implements OperatorFactory {
+    /// For whole statements, which have no [PlanNode.Given].
+    static final Operators OF_STATEMENTS =
+            new Operators(_ -> {
+                throw Check.unreachable("only the tasks of stages are given rows");
+            });
 
-    static Operator create(PlanNode node, Frame frame) {
-        Operator operator = make(node, frame);
-        Meter meter = frame.context().meter();
-        return meter == null ? operator : meter.measured(node, operator);
+    private final Function<RowOrigin, GivenRows> inputs;
+
+    Operators(Function<RowOrigin, GivenRows> inputs) {
+        this.inputs = inputs;
     }
 
-    private static Operator make(PlanNode node, Frame frame) {
+    @Override
+    public Operator create(PlanNode node, Frame frame) {
+        Operator operator = make(node, frame);
+        Meter meter = frame.context().meter();
+        return meter == null ? operator : new MeasuredOperator(operator, meter, node);
+    }
+
+    private Operator make(PlanNode node, Frame frame) {
         return switch (node) {
             case PlanNode.TableScan scan -> new TableScanOperator(scan, frame);
             case PlanNode.IndexScan scan -> new IndexScanOperator(scan, frame);
@@ -39,7 +50,7 @@ final class Operators {
             case PlanNode.PartialAggregate aggregate ->
                     throw Check.unreachable("regions compute partial aggregates");
             case PlanNode.Staged staged -> new StagedOperator(staged, frame);
-            case PlanNode.Given given -> new GivenOperator(given);
+            case PlanNode.Given given -> new GivenOperator(inputs.apply(given.origin()));
             case PlanNode.Window window ->
                     new WindowOperator(create(window.input(), frame), window, frame);
             case PlanNode.Sort sort -> new SortOperator(create(sort.input(), frame), sort, frame);
@@ -71,16 +82,8 @@ final class Operators {
         };
     }
 
-    /// Whether an optional condition lets a row pass.
-    static boolean passes(@Nullable Computed condition, Frame frame, @Nullable Object[] row) {
-        return condition == null || condition.evaluator().holds(frame, row);
-    }
-
-    /// A row followed by another.
-    static @Nullable Object[] joined(@Nullable Object[] left, @Nullable Object[] right) {
-        @Nullable Object[] row = new Object[left.length + right.length];
-        System.arraycopy(left, 0, row, 0, left.length);
-        System.arraycopy(right, 0, row, left.length, right.length);
-        return row;
+    /// The outermost frame of a run that is no [Execution].
+    static Frame frame(ExecutionContext context, Evaluators evaluators, ConstraintChecks checks) {
+        return Frame.ofStatement(new Run(context, evaluators, OF_STATEMENTS, checks));
     }
 }

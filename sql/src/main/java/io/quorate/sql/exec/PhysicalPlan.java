@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// How a statement is carried out. Immutable: it may be kept and run any number of times, at the
-/// same time too, against the schema version it was planned for.
+/// How a statement is executed, as immutable data. Valid for the schema version it was planned for.
 public record PhysicalPlan(
         Kind kind,
         PlanNode root,
@@ -53,11 +52,6 @@ public record PhysicalPlan(
             }
             default -> List.of();
         };
-    }
-
-    /// Whether its rows can be computed as they are fetched, with no restart.
-    public boolean canStream() {
-        return !writes() || (kind == Kind.SELECT && RowRecheck.supportsQuery(root));
     }
 
     /// Whether another plan would be better for other parameters.
@@ -105,15 +99,5 @@ public record PhysicalPlan(
     /// Whether a part of it changes rows that other parts may read.
     boolean changesInWith() {
         return root instanceof PlanNode.With with && with.changes();
-    }
-
-    /// Begins a run. Nothing is read or written before the first row is asked for.
-    public Execution start(ExecutionContext context) {
-        return new RootExecution(this, context);
-    }
-
-    /// The lines of EXPLAIN, in PostgreSQL's shape.
-    public List<String> explain() {
-        return PlanPrinter.text(this, PlanPrinter.Style.PLAIN, null);
     }
 }

@@ -59,7 +59,7 @@ public final class PlanJson {
             }
             json.put("Actual Rows", Math.round(count.rows()));
             json.put("Actual Loops", count.runs());
-            Stages.Effort stages = count.stages();
+            Meter.StageEffort stages = count.stages();
             if (stages != null) {
                 json.put("Stages", stages.stages());
                 json.put("Tasks", stages.tasks());

@@ -45,7 +45,7 @@ public sealed interface PlanNode {
     ///
     /// @param withKey whether the row's key follows its columns
     record TableScan(
-            TableRows table, String alias, boolean withKey, @Nullable Computed filter, double rows)
+            TableRows table, String alias, boolean withKey, @Nullable Scalar filter, double rows)
             implements Leaf {}
 
     /// The rows of a table that an index leads to.
@@ -54,7 +54,7 @@ public sealed interface PlanNode {
             String alias,
             boolean withKey,
             IndexAccess access,
-            @Nullable Computed filter,
+            @Nullable Scalar filter,
             double rows)
             implements Leaf {
         /// Whether the entries tell all, and no row is looked up.
@@ -63,19 +63,19 @@ public sealed interface PlanNode {
         }
     }
 
-    record ViewScan(SystemView view, String alias, @Nullable Computed filter, double rows)
+    record ViewScan(SystemView view, String alias, @Nullable Scalar filter, double rows)
             implements Leaf {}
 
-    record Values(List<List<Computed>> tuples, List<SqlType> types, double rows) implements Leaf {}
+    record Values(List<List<Scalar>> tuples, List<SqlType> types, double rows) implements Leaf {}
 
-    record FunctionScan(String alias, List<Computed> calls, boolean ordinality, double rows)
+    record FunctionScan(String alias, List<Scalar> calls, boolean ordinality, double rows)
             implements Leaf {}
 
-    record Project(PlanNode input, List<Computed> expressions, double rows) implements Single {}
+    record Project(PlanNode input, List<Scalar> expressions, double rows) implements Single {}
 
-    record ProjectSet(PlanNode input, List<Computed> expressions, double rows) implements Single {}
+    record ProjectSet(PlanNode input, List<Scalar> expressions, double rows) implements Single {}
 
-    record Filter(PlanNode input, Computed condition, double rows) implements Single {}
+    record Filter(PlanNode input, Scalar condition, double rows) implements Single {}
 
     /// @param leftKeys and `rightKeys`: equal by pairs, as values of `keyTypes`; NULL is equal to nothing
     /// @param residual over both rows; null for none
@@ -83,10 +83,10 @@ public sealed interface PlanNode {
             JoinKind kind,
             PlanNode left,
             PlanNode right,
-            List<Computed> leftKeys,
-            List<Computed> rightKeys,
+            List<Scalar> leftKeys,
+            List<Scalar> rightKeys,
             List<SqlType> keyTypes,
-            @Nullable Computed residual,
+            @Nullable Scalar residual,
             int leftWidth,
             int rightWidth,
             double rows)
@@ -102,7 +102,7 @@ public sealed interface PlanNode {
             JoinKind kind,
             PlanNode left,
             PlanNode right,
-            @Nullable Computed condition,
+            @Nullable Scalar condition,
             int leftWidth,
             int rightWidth,
             double rows)
@@ -126,8 +126,8 @@ public sealed interface PlanNode {
             String alias,
             boolean withKey,
             IndexAccess access,
-            @Nullable Computed filter,
-            @Nullable Computed residual,
+            @Nullable Scalar filter,
+            @Nullable Scalar residual,
             double rows)
             implements Single {
         /// As [IndexScan#isIndexOnly].
@@ -141,8 +141,8 @@ public sealed interface PlanNode {
             JoinKind kind,
             PlanNode left,
             PlanNode right,
-            List<Computed> arguments,
-            @Nullable Computed condition,
+            List<Scalar> arguments,
+            @Nullable Scalar condition,
             int rightWidth,
             double rows)
             implements PlanNode {
@@ -154,7 +154,7 @@ public sealed interface PlanNode {
 
     record Aggregate(
             PlanNode input,
-            List<Computed> groups,
+            List<Scalar> groups,
             List<GroupedCall> calls,
             GroupingSets sets,
             double rows)
@@ -163,9 +163,9 @@ public sealed interface PlanNode {
     /// An aggregate with its compiled operands.
     record GroupedCall(
             AggregateCall call,
-            List<Computed> arguments,
-            List<Computed> orderKeys,
-            @Nullable Computed filter) {}
+            List<Scalar> arguments,
+            List<Scalar> orderKeys,
+            @Nullable Scalar filter) {}
 
     /// What the regions of a table make of its rows, in the order of its keys.
     ///
@@ -179,10 +179,10 @@ public sealed interface PlanNode {
             PlanNode part,
             TableScan scan,
             Fragment fragment,
-            List<Computed> arguments,
+            List<Scalar> arguments,
             List<Integer> positions,
-            @Nullable Computed limit,
-            @Nullable Computed offset,
+            @Nullable Scalar limit,
+            @Nullable Scalar offset,
             double rows)
             implements Single {
         @Override
@@ -216,8 +216,8 @@ public sealed interface PlanNode {
     /// @param inputWidth of the input's rows, which the calls' values follow
     record Window(
             PlanNode input,
-            List<Computed> partition,
-            List<Computed> orderKeys,
+            List<Scalar> partition,
+            List<Scalar> orderKeys,
             List<AggregateCall.Order> order,
             List<FramedCall> calls,
             int inputWidth,
@@ -230,24 +230,20 @@ public sealed interface PlanNode {
     /// @param endOffset as `startOffset`
     record FramedCall(
             WindowCall call,
-            List<Computed> arguments,
-            @Nullable Computed filter,
-            @Nullable Computed startOffset,
-            @Nullable Computed endOffset) {}
+            List<Scalar> arguments,
+            @Nullable Scalar filter,
+            @Nullable Scalar startOffset,
+            @Nullable Scalar endOffset) {}
 
     record Sort(PlanNode input, List<SortKey> keys, double rows) implements Single {}
 
     /// @param limit and `offset` are without a row; a null limit is none
-    record Limit(PlanNode input, @Nullable Computed limit, @Nullable Computed offset, double rows)
+    record Limit(PlanNode input, @Nullable Scalar limit, @Nullable Scalar offset, double rows)
             implements Single {}
 
     /// The first rows by order: a [Sort] and a [Limit] that keeps only what it will return.
     record TopRows(
-            PlanNode input,
-            List<SortKey> keys,
-            Computed limit,
-            @Nullable Computed offset,
-            double rows)
+            PlanNode input, List<SortKey> keys, Scalar limit, @Nullable Scalar offset, double rows)
             implements Single {}
 
     record Distinct(PlanNode input, List<Integer> slots, List<SqlType> types, double rows)
@@ -312,7 +308,7 @@ public sealed interface PlanNode {
             PlanNode input,
             ChangedTable table,
             @Nullable OnConflict conflict,
-            @Nullable List<Computed> returning,
+            @Nullable List<Scalar> returning,
             double rows)
             implements Single {}
 
@@ -325,21 +321,20 @@ public sealed interface PlanNode {
             boolean inferred,
             boolean updates,
             int[] positions,
-            List<Computed> values,
-            @Nullable Computed filter) {}
+            List<Scalar> values,
+            @Nullable Scalar filter) {}
 
     /// @param positions of the columns that change, in the order of `values`
     record Update(
             PlanNode input,
             ChangedTable table,
             int[] positions,
-            List<Computed> values,
-            @Nullable List<Computed> returning,
+            List<Scalar> values,
+            @Nullable List<Scalar> returning,
             double rows)
             implements Single {}
 
-    record Delete(
-            PlanNode input, ChangedTable table, @Nullable List<Computed> returning, double rows)
+    record Delete(PlanNode input, ChangedTable table, @Nullable List<Scalar> returning, double rows)
             implements Single {}
 
     /// @param branches of those for a row the first whose condition holds is done
@@ -348,16 +343,16 @@ public sealed interface PlanNode {
 
     /// @param matched whether it is for rows with a match, or for those without
     /// @param condition null for always
-    record MergeBranch(boolean matched, @Nullable Computed condition, MergeAction action) {}
+    record MergeBranch(boolean matched, @Nullable Scalar condition, MergeAction action) {}
 
     /// Its expressions stand over the input's row.
     sealed interface MergeAction {
         /// @param positions of the columns that change, in the order of `values`
-        record Update(int[] positions, List<Computed> values) implements MergeAction {}
+        record Update(int[] positions, List<Scalar> values) implements MergeAction {}
 
         record Delete() implements MergeAction {}
 
-        record Insert(List<Computed> row) implements MergeAction {}
+        record Insert(List<Scalar> row) implements MergeAction {}
 
         record Nothing() implements MergeAction {}
     }
@@ -375,7 +370,7 @@ public sealed interface PlanNode {
             TableKeys keys) {}
 
     /// A column that is computed from the others of its row.
-    record GeneratedColumn(int position, boolean hidden, Computed value) {}
+    record GeneratedColumn(int position, boolean hidden, Scalar value) {}
 
-    record NamedCheck(BoundCheck.Kind kind, String name, Computed condition) {}
+    record NamedCheck(BoundCheck.Kind kind, String name, Scalar condition) {}
 }

@@ -64,7 +64,7 @@ public final class PlanPrinter {
         if (!restrictedBy.isEmpty()) {
             lines.add(" ".repeat(inner) + "Runtime Filter: " + String.join(", ", restrictedBy));
         }
-        Stages.Effort stages = meter == null ? null : meter.of(step.node()).stages();
+        Meter.StageEffort stages = meter == null ? null : meter.of(step.node()).stages();
         if (stages != null) {
             lines.add(
                     " ".repeat(inner)

@@ -40,7 +40,7 @@ final class RecursiveOperator implements Operator {
     }
 
     private void begin(PlanNode part, Frame own) {
-        Operator source = Operators.create(part, own);
+        Operator source = own.operator(part);
         round = new Round(source, own, frame.run().workspace().holdRows());
         source.open();
     }

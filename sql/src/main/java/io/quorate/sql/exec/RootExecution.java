@@ -21,12 +21,12 @@ final class RootExecution implements Execution {
     private long returned;
     private final long keysBefore;
 
-    RootExecution(PhysicalPlan plan, ExecutionContext context) {
-        this.run = plan.changesInWith() ? Run.ofSeveralChanges(context) : new Run(context);
+    RootExecution(PlanNode plan, Run run) {
+        this.run = run;
         this.frame = Frame.ofStatement(run);
-        this.root = Operators.create(plan.root(), frame);
-        this.plain = Meter.unmeasured(root);
-        this.keysBefore = context.transaction().keysRead();
+        this.root = frame.operator(plan);
+        this.plain = MeasuredOperator.unwrap(root);
+        this.keysBefore = run.context().transaction().keysRead();
     }
 
     @Override
@@ -57,7 +57,7 @@ final class RootExecution implements Execution {
                 with.finish();
             }
             run.writePending();
-            run.keyDuties().carryOut(frame);
+            ConstraintChecker.checkStatement(frame);
             close();
         } else {
             returned++;
@@ -69,7 +69,7 @@ final class RootExecution implements Execution {
     public long affectedRows() {
         Operator last =
                 plain instanceof CommonOperators.WithOperator with
-                        ? Meter.unmeasured(with.body())
+                        ? MeasuredOperator.unwrap(with.body())
                         : plain;
         return last instanceof ChangeOperator change ? change.affectedRows() : returned;
     }

@@ -1,6 +1,5 @@
 package io.quorate.sql.exec;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RowPrograms;
@@ -16,10 +15,6 @@ public final class RowClosures implements RowFunctions {
     /// The values of a whole batch are alive together; those of this size are counted until it ends.
     private static final int PINNED_BYTES_MIN = 512;
 
-    private final Compiler compiler =
-            new Compiler(query -> {
-                throw Check.unreachable("no query travels to a region");
-            });
     private final Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
 
     private RowClosures() {}
@@ -31,7 +26,7 @@ public final class RowClosures implements RowFunctions {
 
     @Override
     public RowFunction compile(Expr expr) {
-        Evaluator evaluator = compiler.compile(expr).evaluator();
+        Evaluator evaluator = ExpressionCompiler.evaluatorOf(expr);
         return row -> {
             Object value = evaluator.evaluate(frame, row);
             long bytes = ValueSize.estimate(value);

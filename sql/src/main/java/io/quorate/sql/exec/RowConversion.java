@@ -13,26 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes the rows of a table's next version out of those that are there.
 public final class RowConversion {
-    private final TableDescriptor after;
-    private final List<Computed> columns;
-    private final List<PlanNode.GeneratedColumn> generated;
-    private final List<PlanNode.NamedCheck> checks;
+    private final ConversionPlan plan;
+    private final Evaluators evaluators;
 
-    /// @param columns over the old row; the others over the new one
-    public RowConversion(
-            TableDescriptor after,
-            List<Computed> columns,
-            List<PlanNode.GeneratedColumn> generated,
-            List<PlanNode.NamedCheck> checks) {
-        this.after = after;
-        this.columns = List.copyOf(columns);
-        this.generated = List.copyOf(generated);
-        this.checks = List.copyOf(checks);
+    public RowConversion(ConversionPlan plan) {
+        this.plan = plan;
+        this.evaluators = PlanCompiler.compile(plan);
     }
 
     /// Answers the new row for an old one; 23502 and 23514 where it breaks a constraint.
     public UnaryOperator<@Nullable Object[]> in(ExecutionContext context) {
-        Frame frame = Frame.ofStatement(new Run(context));
+        Frame frame = Operators.frame(context, evaluators, new ConstraintChecks());
         return old -> {
             Cancellation.step();
             return convert(old, frame);
@@ -40,12 +31,14 @@ public final class RowConversion {
     }
 
     private @Nullable Object[] convert(@Nullable Object[] old, Frame frame) {
+        TableDescriptor after = plan.after();
+        List<Scalar> columns = plan.columns();
         @Nullable Object[] row = new Object[columns.size()];
         for (int i = 0; i < row.length; i++) {
-            row[i] = columns.get(i).evaluate(frame, old);
+            row[i] = frame.evaluate(columns.get(i), old);
         }
-        for (PlanNode.GeneratedColumn column : generated) {
-            row[column.position()] = column.value().evaluate(frame, row);
+        for (PlanNode.GeneratedColumn column : plan.generated()) {
+            row[column.position()] = frame.evaluate(column.value(), row);
         }
         for (int i = 0; i < row.length; i++) {
             ColumnDescriptor column = after.columns().get(i);
@@ -53,8 +46,8 @@ public final class RowConversion {
                 throw hasNull(after, column);
             }
         }
-        for (PlanNode.NamedCheck check : checks) {
-            if (Boolean.FALSE.equals(check.condition().evaluate(frame, row))) {
+        for (PlanNode.NamedCheck check : plan.checks()) {
+            if (Boolean.FALSE.equals(frame.evaluate(check.condition(), row))) {
                 throw check.kind() == BoundCheck.Kind.ROUTE
                         ? new QuorateException(
                                 ErrorCode.CHECK_VIOLATION,

@@ -12,8 +12,8 @@ public final class RowHash {
     private final Frame frame = Frame.ofExpressions(PureContext.INSTANCE);
 
     /// @param types by which the keys are compared
-    public RowHash(List<Computed> keys, List<SqlType> types) {
-        this.keys = Computed.evaluators(keys);
+    public RowHash(List<Scalar> keys, List<SqlType> types) {
+        this.keys = keys.stream().map(ExpressionCompiler::evaluatorOf).toArray(Evaluator[]::new);
         this.types = GroupKey.types(types);
     }
 

@@ -34,11 +34,11 @@ final class RowOperators {
             if (position == node.tuples().size()) {
                 return null;
             }
-            List<Computed> tuple = node.tuples().get(position++);
+            List<Scalar> tuple = node.tuples().get(position++);
             @Nullable Object[] row = new Object[tuple.size()];
             long bytes = 0;
             for (int i = 0; i < row.length; i++) {
-                row[i] = tuple.get(i).evaluate(frame, Evaluator.NO_ROW);
+                row[i] = frame.evaluate(tuple.get(i), Evaluator.NO_ROW);
                 bytes += ValueSize.estimate(row[i]);
                 StatementMemory.need(bytes);
             }
@@ -59,7 +59,7 @@ final class RowOperators {
         ProjectOperator(Operator input, PlanNode.Project node, Frame frame) {
             this.input = input;
             this.node = node;
-            this.expressions = Computed.evaluators(node.expressions());
+            this.expressions = frame.evaluators(node.expressions());
             this.frame = frame;
         }
 
@@ -104,7 +104,7 @@ final class RowOperators {
         FilterOperator(Operator input, PlanNode.Filter node, Frame frame) {
             this.input = input;
             this.node = node;
-            this.condition = node.condition().evaluator();
+            this.condition = frame.evaluator(node.condition());
             this.frame = frame;
         }
 
@@ -188,8 +188,8 @@ final class RowOperators {
     }
 
     /// The rows to give; NULL is no limit.
-    static long limit(@Nullable Computed limit, Frame frame) {
-        Object value = limit == null ? null : limit.evaluate(frame, Evaluator.NO_ROW);
+    static long limit(@Nullable Scalar limit, Frame frame) {
+        Object value = limit == null ? null : frame.evaluate(limit, Evaluator.NO_ROW);
         if (value == null) {
             return Long.MAX_VALUE;
         }
@@ -200,8 +200,8 @@ final class RowOperators {
         return (Long) value;
     }
 
-    static long offset(@Nullable Computed offset, Frame frame) {
-        Object value = offset == null ? null : offset.evaluate(frame, Evaluator.NO_ROW);
+    static long offset(@Nullable Scalar offset, Frame frame) {
+        Object value = offset == null ? null : frame.evaluate(offset, Evaluator.NO_ROW);
         if (value == null) {
             return 0;
         }

@@ -1,14 +1,19 @@
 package io.quorate.sql.exec;
 
-import io.quorate.sql.spill.RowSource;
+import io.quorate.sql.fragment.Fragment;
+import java.util.List;
 
 /// Where the rows of a [PlanNode.Given] come from.
-public interface RowOrigin {
-    /// All of them from the first, for one thread.
-    RowSource open();
+public sealed interface RowOrigin {
+    /// The task's ranges of a table.
+    ///
+    /// @param positions of the columns that regions give
+    /// @param width of the rows
+    record Table(Fragment fragment, List<Integer> positions, int width) implements RowOrigin {}
 
-    /// The same, where rows without one of these numbers in a column may be missing.
-    default RowOrigin restricted(int slot, JoinKeys keys) {
-        return this;
-    }
+    /// The output of an earlier stage.
+    ///
+    /// @param number among the stage's inputs
+    /// @param isCopied whether the task reads all of it, and not only its partition
+    record Earlier(int number, boolean isCopied) implements RowOrigin {}
 }

@@ -18,10 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Recomputes one row of a locking query from the latest versions of its table rows, as PostgreSQL's
 /// EvalPlanQual does. Supports inner joins in which every table is locked.
 final class RowRecheck {
-    private static final Compiler COMPILER =
-            new Compiler(_ -> {
-                throw Check.unreachable("rechecked index conditions have no subqueries");
-            });
 
     private final List<KeyValue> latest;
     private final Frame frame;
@@ -99,9 +95,7 @@ final class RowRecheck {
                     rows(project.input())
                             .<@Nullable Object[]>map(row ->
                                     Evaluator.all(
-                                            Computed.evaluators(project.expressions()),
-                                            frame,
-                                            row));
+                                            frame.evaluators(project.expressions()), frame, row));
             case PlanNode.Filter filter -> rows(filter.input()).filter(passes(filter.condition()));
             case PlanNode.Sort sort -> rows(sort.input());
             default -> throw Check.unreachable("only supported plans are rechecked");
@@ -121,33 +115,33 @@ final class RowRecheck {
         return rows(left)
                 .<@Nullable Object[]>flatMap(row ->
                         matches.apply(row)
-                                .<@Nullable Object[]>map(match -> Operators.joined(row, match)));
+                                .<@Nullable Object[]>map(match -> RowArrays.joined(row, match)));
     }
 
     private boolean keysMatch(
             PlanNode.HashJoin join, @Nullable Object[] left, @Nullable Object[] right) {
         SqlType[] types = GroupKey.types(join.keyTypes());
-        @Nullable Object[] first = Evaluator.all(Computed.evaluators(join.leftKeys()), frame, left);
-        @Nullable Object[] second =
-                Evaluator.all(Computed.evaluators(join.rightKeys()), frame, right);
+        @Nullable Object[] first = Evaluator.all(frame.evaluators(join.leftKeys()), frame, left);
+        @Nullable Object[] second = Evaluator.all(frame.evaluators(join.rightKeys()), frame, right);
         return !GroupKey.hasNull(first)
                 && new GroupKey(types, first).equals(new GroupKey(types, second));
     }
 
     private Predicate<@Nullable Object[]> within(IndexAccess access) {
-        return passes(
+        Evaluator condition =
                 frame.kept(
                         access,
                         () ->
-                                COMPILER.compile(
+                                ExpressionCompiler.evaluatorOf(
                                         Exprs.and(
                                                 Stream.concat(
                                                                 access.implied().stream(),
                                                                 access.conditions().stream())
-                                                        .toList()))));
+                                                        .toList())));
+        return row -> condition.holds(frame, row);
     }
 
-    private Predicate<@Nullable Object[]> passes(@Nullable Computed condition) {
-        return row -> Operators.passes(condition, frame, row);
+    private Predicate<@Nullable Object[]> passes(@Nullable Scalar condition) {
+        return row -> frame.passes(condition, row);
     }
 }

@@ -27,7 +27,7 @@ final class RowWriter {
     private final TableDescriptor table;
     private final List<PlanNode.NamedCheck> checks;
     private final PlanNode.ChangedTable changed;
-    private final KeyDuties duties;
+    private final ConstraintChecks pending;
     private final Frame frame;
     private final Transaction transaction;
 
@@ -36,7 +36,7 @@ final class RowWriter {
         this.table = rows.table();
         this.checks = changed.checks();
         this.changed = changed;
-        this.duties = frame.run().keyDuties();
+        this.pending = frame.run().checks();
         this.frame = frame;
         this.transaction = frame.context().transaction();
     }
@@ -51,7 +51,7 @@ final class RowWriter {
     void check(@Nullable Object[] row) {
         checkForTable(row);
         for (PlanNode.NamedCheck check : changed.viewChecks()) {
-            if (!Boolean.TRUE.equals(check.condition().evaluate(frame, row))) {
+            if (!Boolean.TRUE.equals(frame.evaluate(check.condition(), row))) {
                 throw violated(check, row);
             }
         }
@@ -86,7 +86,7 @@ final class RowWriter {
     private void check(@Nullable Object[] row, boolean routes) {
         for (PlanNode.NamedCheck check : checks) {
             if ((check.kind() == BoundCheck.Kind.ROUTE) == routes
-                    && Boolean.FALSE.equals(check.condition().evaluate(frame, row))) {
+                    && Boolean.FALSE.equals(frame.evaluate(check.condition(), row))) {
                 throw violated(check, row);
             }
         }
@@ -130,7 +130,7 @@ final class RowWriter {
     private void compute(@Nullable Object[] row, boolean hiddenOnly) {
         for (PlanNode.GeneratedColumn column : changed.generated()) {
             if (column.hidden() || !hiddenOnly) {
-                row[column.position()] = column.value().evaluate(frame, row);
+                row[column.position()] = frame.evaluate(column.value(), row);
             }
         }
     }
@@ -166,7 +166,7 @@ final class RowWriter {
                 writeEntry(index, entry, row);
             }
         }
-        duties.inserted(changed, key, row);
+        pending.inserted(changed, key, row);
     }
 
     void delete(ByteSlice key, @Nullable Object[] row) {
@@ -177,7 +177,7 @@ final class RowWriter {
             }
         }
         transaction.delete(key);
-        duties.deleted(changed, row);
+        pending.deleted(changed, row);
     }
 
     /// The first half of an update: takes away the keys that the new row does not have.
@@ -230,7 +230,7 @@ final class RowWriter {
                 transaction.put(newEntry.key(), newEntry.value());
             }
         }
-        duties.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
+        pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
     }
 
     private void writeEntry(IndexDescriptor index, IndexEntry entry, @Nullable Object[] row) {
@@ -239,7 +239,7 @@ final class RowWriter {
         } else {
             transaction.put(entry.key(), entry.value());
             if (index.isDistinct()) {
-                duties.entered(changed, index, row);
+                pending.entered(changed, index, row);
             }
         }
     }

@@ -11,29 +11,52 @@ import org.jspecify.annotations.Nullable;
 final class Run {
 
     private final ExecutionContext context;
-    private final KeyDuties keyDuties;
+    private final Evaluators evaluators;
+    private final OperatorFactory operators;
+    private final ConstraintChecks checks;
     private final @Nullable PendingWrites pending;
     private Transaction.@Nullable View view;
 
-    Run(ExecutionContext context) {
-        this(context, new KeyDuties());
+    /// @param checks shared by the runs that make up one statement
+    Run(
+            ExecutionContext context,
+            Evaluators evaluators,
+            OperatorFactory operators,
+            ConstraintChecks checks) {
+        this(context, evaluators, operators, checks, null);
     }
 
-    /// For one of several runs that are one statement.
-    Run(ExecutionContext context, KeyDuties keyDuties) {
-        this(context, keyDuties, null);
-    }
-
-    private Run(ExecutionContext context, KeyDuties keyDuties, @Nullable PendingWrites pending) {
+    private Run(
+            ExecutionContext context,
+            Evaluators evaluators,
+            OperatorFactory operators,
+            ConstraintChecks checks,
+            @Nullable PendingWrites pending) {
         this.context = context;
-        this.keyDuties = keyDuties;
+        this.evaluators = evaluators;
+        this.operators = operators;
+        this.checks = checks;
         this.pending = pending;
     }
 
     /// For a statement with several changes, none of which sees what another wrote.
-    static Run ofSeveralChanges(ExecutionContext context) {
+    static Run ofSeveralChanges(
+            ExecutionContext context, Evaluators evaluators, OperatorFactory operators) {
         PendingWrites pending = new PendingWrites(context.transaction());
-        return new Run(context.withTransaction(pending), new KeyDuties(), pending);
+        return new Run(
+                context.withTransaction(pending),
+                evaluators,
+                operators,
+                new ConstraintChecks(),
+                pending);
+    }
+
+    Evaluators evaluators() {
+        return evaluators;
+    }
+
+    OperatorFactory operators() {
+        return operators;
     }
 
     /// Whether another change of the same statement has written under the key.
@@ -71,9 +94,9 @@ final class Run {
         return context;
     }
 
-    /// What foreign keys ask for at the end of the statement.
-    KeyDuties keyDuties() {
-        return keyDuties;
+    /// The constraint checks that wait for the end of the statement.
+    ConstraintChecks checks() {
+        return checks;
     }
 
     Workspace workspace() {

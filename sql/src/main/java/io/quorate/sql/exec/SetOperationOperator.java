@@ -51,8 +51,8 @@ final class SetOperationOperator implements Operator {
 
     SetOperationOperator(PlanNode.SetOperation node, Frame frame) {
         this.node = node;
-        this.left = Operators.create(node.left(), frame);
-        this.right = Operators.create(node.right(), frame);
+        this.left = frame.operator(node.left());
+        this.right = frame.operator(node.right());
         this.types = GroupKey.types(node.types());
         this.frame = frame;
     }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 final class SetOperators {
     private SetOperators() {}
 
-    static boolean returnsSet(Computed computed) {
-        return computed.expr() instanceof Expr.Call call && call.callee().returnsSet();
+    static boolean returnsSet(Scalar scalar) {
+        return scalar.expr() instanceof Expr.Call call && call.callee().returnsSet();
     }
 
     /// The rows of a call: of the set it returns, or the one value.
-    private static Iterator<?> rowsOf(Computed call, Frame frame, @Nullable Object[] row) {
-        Object value = call.evaluate(frame, row);
+    private static Iterator<?> rowsOf(Scalar call, Frame frame, @Nullable Object[] row) {
+        Object value = frame.evaluate(call, row);
         if (!returnsSet(call)) {
             return Collections.singletonList(value).iterator();
         }
@@ -115,11 +115,11 @@ final class SetOperators {
         private void start(@Nullable Object[] row) {
             plainValues = new Object[sets.length];
             for (int i = 0; i < sets.length; i++) {
-                Computed expression = node.expressions().get(i);
+                Scalar expression = node.expressions().get(i);
                 if (returnsSet(expression)) {
                     sets[i] = rowsOf(expression, frame, row);
                 } else {
-                    plainValues[i] = expression.evaluate(frame, row);
+                    plainValues[i] = frame.evaluate(expression, row);
                 }
             }
         }

@@ -27,7 +27,7 @@ final class StagedOperator implements Operator {
             rows = stages.run(node, new Gateway(), context);
         }
         if (rows == null) {
-            instead = Operators.create(node.input(), frame);
+            instead = frame.operator(node.input());
             instead.open();
         }
     }
@@ -40,7 +40,7 @@ final class StagedOperator implements Operator {
 
         @Override
         public RowSource rows(PlanNode step) {
-            Operator operator = Operators.create(step, frame);
+            Operator operator = frame.operator(step);
             operator.open();
             return new RowSource() {
                 @Override

@@ -6,12 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Has parts of plans carried out by several nodes.
 public interface Stages {
-    /// What one run took.
-    ///
-    /// @param attempts how often a task was begun: more than `tasks` where nodes were lost
-    /// @param bytes that the tasks left for each other
-    /// @param failure why it was done at the gateway after all; null where it was not
-    record Effort(int stages, int tasks, long attempts, long bytes, @Nullable String failure) {}
 
     /// What only the asked node knows of a run.
     interface Gateway {

@@ -55,8 +55,8 @@ public final class TableKeys {
             int[] positions,
             List<Coercion> coercions,
             PlanNode rows,
-            List<Computed> defaults,
-            List<Computed> domainChecks) {}
+            List<Scalar> defaults,
+            List<Scalar> domainChecks) {}
 
     public void fill(List<Reference> newReferences, List<Dependent> newDependents) {
         Check.that(!filled, "the keys of a table are filled in once");

@@ -15,6 +15,7 @@ final class TableScanOperator implements Operator {
     private final PlanNode.TableScan node;
     private final KeyRange range;
     private final Frame frame;
+    private final @Nullable Evaluator filter;
     private int expectedRows;
     private @Nullable RowCursor cursor;
 
@@ -27,6 +28,7 @@ final class TableScanOperator implements Operator {
         this.node = node;
         this.range = range;
         this.frame = frame;
+        this.filter = frame.optionalEvaluator(node.filter());
     }
 
     static KeyRange rangeOf(PlanNode.TableScan node) {
@@ -53,7 +55,7 @@ final class TableScanOperator implements Operator {
         for (KeyValue found = open.next(); found != null; found = open.next()) {
             Cancellation.step();
             @Nullable Object[] row = decode(node.table(), node.withKey(), found);
-            if (Operators.passes(node.filter(), frame, row)) {
+            if (filter == null || filter.holds(frame, row)) {
                 return row;
             }
         }

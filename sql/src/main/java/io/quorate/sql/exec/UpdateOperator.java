@@ -57,12 +57,12 @@ final class UpdateOperator extends ChangeOperator {
             RowWriter writer, @Nullable Object[] source, ByteSlice key, int width) {
         @Nullable Object[] newRow = Arrays.copyOf(source, width);
         for (int i = 0; i < node.positions().length; i++) {
-            newRow[node.positions()[i]] = node.values().get(i).evaluate(frame(), source);
+            newRow[node.positions()[i]] = frame().evaluate(node.values().get(i), source);
         }
         writer.check(newRow);
         ByteSlice newKey =
                 node.table().rows().table().hasHiddenRowId() ? key : writer.newKey(newRow);
-        return Operators.joined(source, Operators.joined(newRow, new Object[] {newKey}));
+        return RowArrays.joined(source, RowArrays.joined(newRow, new Object[] {newKey}));
     }
 
     private static Change changeOf(@Nullable Object[] held, int width) {

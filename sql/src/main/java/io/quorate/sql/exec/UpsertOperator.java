@@ -226,13 +226,13 @@ final class UpsertOperator extends ChangeOperator {
                                     + " duplicate constrained values.");
         }
         @Nullable Object[] oldRow = rows.decode(oldKey, valueOf(oldKey));
-        @Nullable Object[] both = Operators.joined(oldRow, proposal.row());
-        if (!Operators.passes(conflict.filter(), frame(), both)) {
+        @Nullable Object[] both = RowArrays.joined(oldRow, proposal.row());
+        if (!frame().passes(conflict.filter(), both)) {
             return;
         }
         @Nullable Object[] newRow = Arrays.copyOf(oldRow, oldRow.length);
         for (int i = 0; i < conflict.positions().length; i++) {
-            newRow[conflict.positions()[i]] = conflict.values().get(i).evaluate(frame(), both);
+            newRow[conflict.positions()[i]] = frame().evaluate(conflict.values().get(i), both);
         }
         writer.check(newRow);
         ByteSlice newKey = table.hasHiddenRowId() ? oldKey : writer.newKey(newRow);

@@ -48,7 +48,7 @@ final class ValueDependence {
     }
 
     private static boolean isLimited(PlanNode node) {
-        Computed limit =
+        Scalar limit =
                 switch (node) {
                     case PlanNode.Limit some -> some.limit();
                     case PlanNode.TopRows top -> top.limit();
@@ -62,7 +62,7 @@ final class ValueDependence {
         return Exprs.any(expr, each -> each instanceof Expr.Parameter);
     }
 
-    private static List<Expr> conditions(@Nullable Computed filter) {
+    private static List<Expr> conditions(@Nullable Scalar filter) {
         return filter == null ? List.of() : Exprs.conjuncts(filter.expr());
     }
 

@@ -26,7 +26,7 @@ final class ViewScanOperator implements Operator {
         while (rows.hasNext()) {
             Cancellation.step();
             @Nullable Object[] row = rows.next();
-            if (Operators.passes(node.filter(), frame, row)) {
+            if (frame.passes(node.filter(), row)) {
                 return row;
             }
         }

@@ -57,10 +57,10 @@ final class WindowAggregate implements WindowValues {
 
     private void add(@Nullable Object[] row) {
         Cancellation.step();
-        if (Operators.passes(call.filter(), frame, row)) {
+        if (frame.passes(call.filter(), row)) {
             @Nullable Object[] values = new Object[call.arguments().size()];
             for (int i = 0; i < values.length; i++) {
-                values[i] = call.arguments().get(i).evaluate(frame, row);
+                values[i] = frame.evaluate(call.arguments().get(i), row);
             }
             accumulator.add(values);
         }

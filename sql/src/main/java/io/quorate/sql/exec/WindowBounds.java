@@ -31,11 +31,11 @@ final class WindowBounds {
         }
 
         private static @Nullable Object offset(
-                @Nullable Computed offset, String which, WindowFrame.Unit unit, Frame frame) {
+                @Nullable Scalar offset, String which, WindowFrame.Unit unit, Frame frame) {
             if (offset == null) {
                 return null;
             }
-            Object value = offset.evaluate(frame, Evaluator.NO_ROW);
+            Object value = frame.evaluate(offset, Evaluator.NO_ROW);
             if (value == null) {
                 throw new QuorateException(
                         ErrorCode.NULL_VALUE_NOT_ALLOWED,

@@ -39,9 +39,9 @@ final class WindowOperator implements Operator {
         this.input = input;
         this.node = node;
         this.frame = frame;
-        List<Computed> all = new ArrayList<>(node.partition());
+        List<Scalar> all = new ArrayList<>(node.partition());
         all.addAll(node.orderKeys());
-        this.keys = Computed.evaluators(all);
+        this.keys = frame.evaluators(all);
         List<SortKey> sortKeys = sortKeys(node);
         int partitionKeys = node.partition().size();
         this.orderKeys = sortKeys.subList(partitionKeys, sortKeys.size());
@@ -51,7 +51,7 @@ final class WindowOperator implements Operator {
 
     private static List<SortKey> sortKeys(PlanNode.Window node) {
         List<SortKey> sortKeys = new ArrayList<>();
-        for (Computed key : node.partition()) {
+        for (Scalar key : node.partition()) {
             int slot = node.inputWidth() + sortKeys.size();
             sortKeys.add(new SortKey(slot, key.expr().type(), false, false));
         }
@@ -76,7 +76,7 @@ final class WindowOperator implements Operator {
         try {
             for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
                 Cancellation.step();
-                all.add(Operators.joined(row, Evaluator.all(keys, frame, row)));
+                all.add(RowArrays.joined(row, Evaluator.all(keys, frame, row)));
             }
         } finally {
             input.close();

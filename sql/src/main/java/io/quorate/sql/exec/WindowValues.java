@@ -47,7 +47,7 @@ interface WindowValues {
         }
 
         @Nullable Object value(int argument, int row) {
-            return call.arguments().get(argument).evaluate(frame, partition.row(row));
+            return frame.evaluate(call.arguments().get(argument), partition.row(row));
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a region computes of the rows of one table. Its expressions stand over the columns it reads.
@@ -63,7 +64,9 @@ public record Fragment(
             case Output.Rows rows ->
                     rows.slots().stream().map(slot -> columns.get(slot).type()).toList();
             case Output.Groups groups -> groups.keys().stream().map(Expr::type).toList();
-            case Output.Sample _ -> SampleRun.givenTypes(columns);
+            case Output.Sample _ ->
+                    Stream.concat(Stream.of(SqlType.INT8), columns.stream().map(ColumnSource::type))
+                            .toList();
         };
     }
 

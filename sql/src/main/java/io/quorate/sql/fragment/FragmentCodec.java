@@ -31,17 +31,6 @@ public final class FragmentCodec {
         expressions = new ExprCodec(functions);
     }
 
-    /// Whether an expression can be part of a fragment, once its arguments ([Expr.Correlated]) have
-    /// values.
-    public static boolean isPortable(Expr expr) {
-        return ExprCodec.isPortable(expr);
-    }
-
-    /// Whether columns of the type can be.
-    public static boolean isPortable(SqlType type) {
-        return ExprCodec.isPortable(type);
-    }
-
     /// Its arguments have been replaced by their values.
     public static ByteSlice write(Fragment fragment) {
         ByteWriter out = new ByteWriter(256);

@@ -3,9 +3,7 @@ package io.quorate.sql.fragment;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.RowPrograms;
-import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.RowColumns;
-import io.quorate.sql.type.SqlType;
 import io.quorate.sql.vector.Column;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,19 +52,13 @@ public final class SampleRun implements RowPrograms.Run {
     public SampleRun(Fragment fragment) {
         columns = new RowColumns(fragment.keyTypes(), fragment.columns(), BATCH_ROWS);
         kept =
-                givenTypes(fragment.columns()).stream()
+                fragment.givenTypes().stream()
                         .map(type -> new Column(type, BATCH_ROWS))
                         .toArray(Column[]::new);
         for (Column column : columns.columns()) {
             sketches.add(new ColumnSketch(column));
         }
         seed = fragment.output() instanceof Fragment.Output.Sample output ? output.seed() : 0;
-    }
-
-    static List<SqlType> givenTypes(List<ColumnSource> columns) {
-        List<SqlType> types = new ArrayList<>(List.of(SqlType.INT8));
-        columns.forEach(column -> types.add(column.type()));
-        return types;
     }
 
     /// The first one makes that pages draw different lots.

@@ -5,8 +5,8 @@ import static io.quorate.sql.function.Args.intAt;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.type.Casts;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypmodCoercion;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +57,6 @@ final class ModifierFunctions {
         int modifier = intAt(arguments, 1);
         return modifier < least
                 ? value
-                : Casts.coerceToTypmod(type.withTypmod(modifier), value, explicit);
+                : TypmodCoercion.coerceToTypmod(type.withTypmod(modifier), value, explicit);
     }
 }

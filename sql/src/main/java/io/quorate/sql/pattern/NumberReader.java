@@ -5,10 +5,10 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.NumberPattern.Element;
 import io.quorate.sql.pattern.NumberPattern.Mark;
 import io.quorate.sql.pattern.NumberPattern.Sign;
-import io.quorate.sql.type.Casts;
 import io.quorate.sql.type.Numeric;
 import io.quorate.sql.type.NumericMath;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypmodCoercion;
 import io.quorate.sql.type.Typmods;
 import java.math.BigDecimal;
 
@@ -159,7 +159,7 @@ public final class NumberReader {
         int modifier = Typmods.ofNumeric(pattern.whole() + fraction, fraction);
         Numeric number =
                 (Numeric)
-                        Casts.coerceToTypmod(
+                        TypmodCoercion.coerceToTypmod(
                                 SqlType.NUMERIC.withTypmod(modifier), Numeric.of(value), true);
         return pattern.shift() == 0
                 ? number

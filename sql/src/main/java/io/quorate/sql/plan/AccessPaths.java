@@ -6,7 +6,6 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.Compiler;
 import io.quorate.sql.exec.IndexAccess;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.type.SqlType;
@@ -24,12 +23,12 @@ final class AccessPaths {
     /// Entries come to the node that asks; rows read in order are looked at where they lie.
     private static final double ENTRY_COST = 2;
 
-    private final Compiler compiler;
+    private final ScalarCompiler compiler;
     private final BiPredicate<IndexDescriptor, List<Expr>> isCovering;
 
     /// @param isCovering whether the entries of an index tell all that is wanted, and what these conditions
     ///     ask for
-    AccessPaths(Compiler compiler, BiPredicate<IndexDescriptor, List<Expr>> isCovering) {
+    AccessPaths(ScalarCompiler compiler, BiPredicate<IndexDescriptor, List<Expr>> isCovering) {
         this.compiler = compiler;
         this.isCovering = isCovering;
     }

@@ -7,7 +7,6 @@ import io.quorate.sql.algebra.BoundTable;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.Compiler;
 import io.quorate.sql.exec.PlanNode;
 import io.quorate.sql.exec.PlanNode.ChangedTable;
 import io.quorate.sql.exec.TableKeys;
@@ -23,11 +22,11 @@ import java.util.Map;
 
 /// Plans what constraints ask of a change.
 final class ChangedTables {
-    private final Compiler compiler;
-    private final Compiler.SubqueryPlanner queries;
+    private final ScalarCompiler compiler;
+    private final ScalarCompiler.SubqueryPlanner queries;
     private final Map<Long, ChangedTable> planned = new LinkedHashMap<>();
 
-    ChangedTables(Compiler compiler, Compiler.SubqueryPlanner queries) {
+    ChangedTables(ScalarCompiler compiler, ScalarCompiler.SubqueryPlanner queries) {
         this.compiler = compiler;
         this.queries = queries;
     }
@@ -56,7 +55,7 @@ final class ChangedTables {
     }
 
     static List<PlanNode.GeneratedColumn> generated(
-            TableDescriptor table, List<Assignment> columns, Compiler compiler) {
+            TableDescriptor table, List<Assignment> columns, ScalarCompiler compiler) {
         List<PlanNode.GeneratedColumn> compiled = new ArrayList<>();
         for (Assignment each : columns) {
             compiled.add(
@@ -68,7 +67,7 @@ final class ChangedTables {
         return compiled;
     }
 
-    static List<PlanNode.NamedCheck> checks(List<BoundCheck> checks, Compiler compiler) {
+    static List<PlanNode.NamedCheck> checks(List<BoundCheck> checks, ScalarCompiler compiler) {
         List<PlanNode.NamedCheck> compiled = new ArrayList<>();
         for (BoundCheck check : checks) {
             compiled.add(

@@ -7,9 +7,8 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlType;
@@ -31,9 +30,9 @@ final class JoinPlanner {
     private static final double UNMATCHED_MIN = 0.1;
 
     private final PhysicalPlanner planner;
-    private final Compiler compiler;
+    private final ScalarCompiler compiler;
 
-    JoinPlanner(PhysicalPlanner planner, Compiler compiler) {
+    JoinPlanner(PhysicalPlanner planner, ScalarCompiler compiler) {
         this.planner = planner;
         this.compiler = compiler;
     }
@@ -348,8 +347,8 @@ final class JoinPlanner {
         double joined =
                 Math.max(1, left.rows() * right.rows() * selectivity.of(Exprs.and(conditions)));
         double rows = rows(kind, left.rows(), right.rows(), joined);
-        List<Computed> leftKeys = new ArrayList<>();
-        List<Computed> rightKeys = new ArrayList<>();
+        List<Scalar> leftKeys = new ArrayList<>();
+        List<Scalar> rightKeys = new ArrayList<>();
         List<SqlType> keyTypes = new ArrayList<>();
         List<Expr> residual = new ArrayList<>();
         for (Expr condition : conditions) {
@@ -358,7 +357,7 @@ final class JoinPlanner {
                 residual.add(condition);
             }
         }
-        Computed rest = residual.isEmpty() ? null : compiler.compile(Exprs.and(residual));
+        Scalar rest = residual.isEmpty() ? null : compiler.compile(Exprs.and(residual));
         return leftKeys.isEmpty()
                 ? new PlanNode.NestedLoop(kind, left, right, rest, leftWidth, rightWidth, rows)
                 : new PlanNode.HashJoin(
@@ -391,8 +390,8 @@ final class JoinPlanner {
     private boolean addKeys(
             Expr condition,
             int leftWidth,
-            List<Computed> leftKeys,
-            List<Computed> rightKeys,
+            List<Scalar> leftKeys,
+            List<Scalar> rightKeys,
             List<SqlType> keyTypes) {
         if (!(condition instanceof Expr.Call call)
                 || !call.callee().isOperator("=")

@@ -8,9 +8,8 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.algebra.SortKey;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -35,10 +34,11 @@ final class OrderedPlans {
 
     private final PhysicalPlanner planner;
     private final JoinPlanner joins;
-    private final Compiler compiler;
+    private final ScalarCompiler compiler;
     private final PlanCost cost;
 
-    OrderedPlans(PhysicalPlanner planner, JoinPlanner joins, Compiler compiler, PlanCost cost) {
+    OrderedPlans(
+            PhysicalPlanner planner, JoinPlanner joins, ScalarCompiler compiler, PlanCost cost) {
         this.planner = planner;
         this.joins = joins;
         this.compiler = compiler;
@@ -103,7 +103,7 @@ final class OrderedPlans {
                 || Rels.isVolatile(aggregate)) {
             return all;
         }
-        Computed one = compiler.compile(new Expr.Constant(1L, SqlType.INT8));
+        Scalar one = compiler.compile(new Expr.Constant(1L, SqlType.INT8));
         PlanNode extremes = null;
         double total = 0;
         for (AggregateCall call : aggregate.calls()) {

@@ -18,9 +18,8 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class PhysicalPlanner {
     private final Statistics statistics;
     private final Set<PlannerRule> rules;
-    private final Compiler compiler;
+    private final ScalarCompiler compiler;
     private final JoinPlanner joins;
     private final OrderedPlans orderedPlans;
     private final RegionWork regionWork;
@@ -49,11 +48,11 @@ final class PhysicalPlanner {
             Statistics statistics,
             Set<PlannerRule> rules,
             StageChoice stages,
-            Compiler.SubqueryPlanner subqueries,
+            ScalarCompiler.SubqueryPlanner subqueries,
             Function<BoundStatement, PlanNode> changes) {
         this.statistics = statistics;
         this.rules = rules;
-        this.compiler = new Compiler(subqueries);
+        this.compiler = new ScalarCompiler(subqueries);
         this.joins = new JoinPlanner(this, compiler);
         this.orderedPlans = new OrderedPlans(this, joins, compiler, new PlanCost(statistics));
         this.regionWork = new RegionWork(compiler, statistics);
@@ -62,14 +61,14 @@ final class PhysicalPlanner {
         this.changes = changes;
     }
 
-    private final Compiler.SubqueryPlanner subqueries;
+    private final ScalarCompiler.SubqueryPlanner subqueries;
     private final Function<BoundStatement, PlanNode> changes;
 
     Statistics statistics() {
         return statistics;
     }
 
-    Compiler compiler() {
+    ScalarCompiler compiler() {
         return compiler;
     }
 
@@ -200,7 +199,7 @@ final class PhysicalPlanner {
         return Math.max(1, rows);
     }
 
-    private @Nullable Computed condition(List<Expr> conjuncts) {
+    private @Nullable Scalar condition(List<Expr> conjuncts) {
         return conjuncts.isEmpty() ? null : compiler.compile(Exprs.and(conjuncts));
     }
 
@@ -453,7 +452,7 @@ final class PhysicalPlanner {
                 input.rows());
     }
 
-    private @Nullable Computed offset(WindowFrame.Bound bound) {
+    private @Nullable Scalar offset(WindowFrame.Bound bound) {
         Expr offset = bound.offset();
         return offset == null ? null : compiler.compile(offset);
     }
@@ -462,7 +461,7 @@ final class PhysicalPlanner {
     private PlanNode limit(Rel.Limit limit, @Nullable BitSet wanted) {
         Expr count = limit.limit();
         Expr offset = limit.offset();
-        Computed skipped = offset == null ? null : compiler.compile(offset);
+        Scalar skipped = offset == null ? null : compiler.compile(offset);
         if (count != null) {
             PlanNode ordered = orderedPlans.withoutSort(limit.input(), wanted, limit);
             if (ordered != null) {
@@ -486,7 +485,7 @@ final class PhysicalPlanner {
         }
         PlanNode all = plan(limit.input(), wanted);
         PlanNode input = count == null ? all : StageWork.rowByRow(all);
-        Computed kept = count == null ? null : compiler.compile(count);
+        Scalar kept = count == null ? null : compiler.compile(count);
         double rows = limited(count, input);
         return new PlanNode.Limit(
                 kept == null ? input : RegionWork.limit(input, kept, skipped, rows),
@@ -497,7 +496,7 @@ final class PhysicalPlanner {
 
     /// A projection that only chooses columns waits for the rows that are kept: regions find these themselves then.
     private PlanNode top(
-            Rel.Sort sort, Computed count, @Nullable Computed offset, @Nullable BitSet wanted) {
+            Rel.Sort sort, Scalar count, @Nullable Scalar offset, @Nullable BitSet wanted) {
         if (sort.input() instanceof Rel.Project project
                 && project.expressions().stream().allMatch(Expr.ColumnRef.class::isInstance)) {
             List<Expr> columns = project.expressions();

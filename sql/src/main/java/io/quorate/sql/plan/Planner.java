@@ -16,13 +16,11 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.TableAccess;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
-import io.quorate.sql.exec.ComputedColumns;
+import io.quorate.sql.exec.ConversionPlan;
 import io.quorate.sql.exec.GroupedPlan;
 import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.exec.PlanNode;
-import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.exec.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -102,14 +100,15 @@ public final class Planner {
     }
 
     /// Plans what a table computes.
-    public ComputedColumns computed(TableDescriptor table, List<Assignment> columns) {
-        return new ComputedColumns(ChangedTables.generated(table, columns, physical.compiler()));
+    public List<PlanNode.GeneratedColumn> computed(
+            TableDescriptor table, List<Assignment> columns) {
+        return ChangedTables.generated(table, columns, physical.compiler());
     }
 
     /// Plans how rows are made anew.
-    public RowConversion conversion(BoundConversion bound) {
-        Compiler compiler = physical.compiler();
-        return new RowConversion(
+    public ConversionPlan conversion(BoundConversion bound) {
+        ScalarCompiler compiler = physical.compiler();
+        return new ConversionPlan(
                 bound.after(),
                 compiler.compileAll(bound.columns()),
                 ChangedTables.generated(bound.after(), bound.generated(), compiler),
@@ -161,7 +160,7 @@ public final class Planner {
     }
 
     /// Plans the queries inside expressions, and on lateral sides.
-    private final class Subqueries implements Compiler.SubqueryPlanner {
+    private final class Subqueries implements ScalarCompiler.SubqueryPlanner {
         @Override
         public PlanNode plan(Rel query) {
             return query(query);
@@ -175,7 +174,7 @@ public final class Planner {
                 return null;
             }
             PlanNode plan = query(grouped.rel());
-            Compiler compiler = physical.compiler();
+            ScalarCompiler compiler = physical.compiler();
             return new GroupedPlan(
                     plan,
                     compiler.compileAll(grouped.keys()),
@@ -200,7 +199,7 @@ public final class Planner {
         if (conflict == null) {
             return null;
         }
-        Compiler compiler = physical.compiler();
+        ScalarCompiler compiler = physical.compiler();
         Expr where = conflict.where();
         return new PlanNode.OnConflict(
                 conflict.arbiters(),
@@ -215,7 +214,7 @@ public final class Planner {
         return assignments.stream().mapToInt(Assignment::position).toArray();
     }
 
-    private List<Computed> values(List<Assignment> assignments) {
+    private List<Scalar> values(List<Assignment> assignments) {
         return physical.compiler().compileAll(assignments.stream().map(Assignment::value).toList());
     }
 
@@ -241,7 +240,7 @@ public final class Planner {
 
     private PlanNode merge(BoundMerge merge) {
         PlanNode source = query(merge.source());
-        Compiler compiler = physical.compiler();
+        ScalarCompiler compiler = physical.compiler();
         List<PlanNode.MergeBranch> branches = new ArrayList<>();
         for (MergeBranch branch : merge.branches()) {
             Expr condition = branch.condition();
@@ -270,7 +269,7 @@ public final class Planner {
         return new ChangedTables(physical.compiler(), this::query).plan(reached);
     }
 
-    private @Nullable List<Computed> returning(boolean returns, List<Expr> expressions) {
+    private @Nullable List<Scalar> returning(boolean returns, List<Expr> expressions) {
         return returns ? physical.compiler().compileAll(expressions) : null;
     }
 }

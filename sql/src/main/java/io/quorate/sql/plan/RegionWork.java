@@ -5,12 +5,11 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.fragment.Fragment.Output;
-import io.quorate.sql.fragment.FragmentCodec;
+import io.quorate.sql.fragment.Pushdown;
 import io.quorate.sql.function.PortableAccumulator;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.TableRows;
@@ -28,10 +27,10 @@ final class RegionWork {
     /// A query that runs for each row around it reads smaller tables as fast by itself.
     private static final double CORRELATED_ROWS_MIN = 4_096;
 
-    private final Compiler compiler;
+    private final ScalarCompiler compiler;
     private final Statistics statistics;
 
-    RegionWork(Compiler compiler, Statistics statistics) {
+    RegionWork(ScalarCompiler compiler, Statistics statistics) {
         this.compiler = compiler;
         this.statistics = statistics;
     }
@@ -40,7 +39,7 @@ final class RegionWork {
     int portable(TableDescriptor table, List<Expr> conditions) {
         int count = 0;
         while (count < conditions.size()
-                && FragmentCodec.isPortable(
+                && Pushdown.isPortable(
                         lifted(conditions.get(count), table, new ArrayList<>(), slot -> slot))) {
             count++;
         }
@@ -58,7 +57,7 @@ final class RegionWork {
             return expr;
         }
         boolean isGiven =
-                FragmentCodec.isPortable(expr.type())
+                Pushdown.isPortable(expr.type())
                         && Exprs.isRowless(expr)
                         && !Exprs.containsSubquery(expr);
         boolean isCorrelated = Exprs.any(expr, each -> each instanceof Expr.Correlated);
@@ -89,7 +88,7 @@ final class RegionWork {
         for (int position : read.stream().toArray()) {
             slotOf[position] = sources.size();
             ColumnSource source = table.sourceOf(position);
-            if (!FragmentCodec.isPortable(source.type())) {
+            if (!Pushdown.isPortable(source.type())) {
                 return scan;
             }
             if (source instanceof ColumnSource.Key key) {
@@ -98,7 +97,7 @@ final class RegionWork {
             sources.add(source);
         }
         List<SqlType> keyTypes = table.keyTypes(keyColumns);
-        if (scan.withKey() || !keyTypes.stream().allMatch(FragmentCodec::isPortable)) {
+        if (scan.withKey() || !keyTypes.stream().allMatch(Pushdown::isPortable)) {
             return scan;
         }
         List<Expr> arguments = new ArrayList<>();
@@ -131,7 +130,7 @@ final class RegionWork {
             return aggregate;
         }
         List<Expr> arguments =
-                new ArrayList<>(gather.arguments().stream().map(Computed::expr).toList());
+                new ArrayList<>(gather.arguments().stream().map(Scalar::expr).toList());
         UnaryOperator<Expr> inFragment =
                 expr ->
                         lifted(
@@ -149,7 +148,7 @@ final class RegionWork {
             }
             calls.add(call);
         }
-        if (!keys.stream().allMatch(FragmentCodec::isPortable)) {
+        if (!keys.stream().allMatch(Pushdown::isPortable)) {
             return aggregate;
         }
         PlanNode.Aggregate ofScan =
@@ -185,14 +184,14 @@ final class RegionWork {
                         && call.order().isEmpty()
                         && call.arguments().size() <= 1
                         && PortableAccumulator.isMadeBy(call.resolved())
-                        && FragmentCodec.isPortable(call.type());
+                        && Pushdown.isPortable(call.type());
         if (!isDivisible) {
             return null;
         }
         List<Expr> arguments = call.arguments().stream().map(inFragment).toList();
         Expr filter = call.filter() == null ? null : inFragment.apply(call.filter());
-        return arguments.stream().allMatch(FragmentCodec::isPortable)
-                        && (filter == null || FragmentCodec.isPortable(filter))
+        return arguments.stream().allMatch(Pushdown::isPortable)
+                        && (filter == null || Pushdown.isPortable(filter))
                 ? new Fragment.Call(
                         call.function().oid(),
                         call.resolved().argumentTypes(),
@@ -208,8 +207,8 @@ final class RegionWork {
     PlanNode top(
             PlanNode input,
             List<SortKey> keys,
-            Computed limit,
-            @Nullable Computed offset,
+            Scalar limit,
+            @Nullable Scalar offset,
             double keptRows) {
         if (isVolatile(limit, offset)
                 || !(input instanceof PlanNode.Gather gather)
@@ -238,8 +237,7 @@ final class RegionWork {
     /// The input of a step that keeps the first rows.
     ///
     /// @param keptRows how many it is expected to keep
-    static PlanNode limit(
-            PlanNode input, Computed limit, @Nullable Computed offset, double keptRows) {
+    static PlanNode limit(PlanNode input, Scalar limit, @Nullable Scalar offset, double keptRows) {
         return input instanceof PlanNode.Gather gather
                         && isPlain(gather)
                         && !isVolatile(limit, offset)
@@ -256,7 +254,7 @@ final class RegionWork {
     }
 
     /// A limit that is pushed down is evaluated a second time.
-    private static boolean isVolatile(Computed limit, @Nullable Computed offset) {
+    private static boolean isVolatile(Scalar limit, @Nullable Scalar offset) {
         return Exprs.isVolatile(limit.expr()) || offset != null && Exprs.isVolatile(offset.expr());
     }
 

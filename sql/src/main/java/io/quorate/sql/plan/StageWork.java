@@ -3,10 +3,10 @@ package io.quorate.sql.plan;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.fragment.Fragment.Output;
-import io.quorate.sql.fragment.FragmentCodec;
+import io.quorate.sql.fragment.Pushdown;
 import io.quorate.sql.function.PortableAccumulator;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlType;
@@ -117,7 +117,7 @@ final class StageWork {
     private @Nullable PlanNode join(PlanNode.HashJoin join) {
         PlanNode left = part(join.left());
         PlanNode right = left == null ? null : part(join.right());
-        Computed residual = join.residual();
+        Scalar residual = join.residual();
         return left == null
                         || right == null
                         || !arePortable(join.leftKeys())
@@ -141,7 +141,7 @@ final class StageWork {
     private @Nullable PlanNode groupedTable(PlanNode.FinalAggregate grouped) {
         PlanNode.Aggregate aggregate = grouped.aggregate();
         PlanNode.TableScan scan = grouped.input().scan();
-        Computed filter = scan.filter();
+        Scalar filter = scan.filter();
         BitSet read = new BitSet();
         aggregate.groups().forEach(group -> read.or(Exprs.slots(group.expr())));
         for (PlanNode.GroupedCall call : aggregate.calls()) {
@@ -181,15 +181,15 @@ final class StageWork {
 
     /// Values between stages say what they are, but not of what.
     private static boolean isPortable(SqlType type) {
-        return FragmentCodec.isPortable(type) && type.kind() != TypeKind.ARRAY;
+        return Pushdown.isPortable(type) && type.kind() != TypeKind.ARRAY;
     }
 
-    private static boolean arePortable(List<Computed> all) {
+    private static boolean arePortable(List<Scalar> all) {
         return all.stream().allMatch(StageWork::isPortable);
     }
 
     /// Whether a column can travel was asked where it is read; one that is not read is NULL.
-    private static boolean isPortable(Computed computed) {
+    private static boolean isPortable(Scalar computed) {
         if (computed.expr() instanceof Expr.ColumnRef) {
             return true;
         }
@@ -201,13 +201,13 @@ final class StageWork {
                                         ? new Expr.Constant(null, parameter.type())
                                         : each);
         return isPortable(expr.type())
-                && FragmentCodec.isPortable(expr)
+                && Pushdown.isPortable(expr)
                 && !Exprs.any(expr, each -> each instanceof Expr.Correlated);
     }
 
     private static boolean isPortable(PlanNode.GroupedCall grouped) {
         AggregateCall call = grouped.call();
-        Computed filter = grouped.filter();
+        Scalar filter = grouped.filter();
         return PortableAccumulator.isMadeBy(call.resolved())
                 && call.order().isEmpty()
                 && isPortable(call.type())

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TransactionStatement.SetConstraints;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ final class ConstraintModes {
             transactions.deferred().set(constraints, set.deferred());
         }
         if (!set.deferred()) {
-            transactions.checkDeferred(transactions.deferred()::checkImmediate);
+            transactions.checkDeferred(
+                    context -> DeferredChecker.checkImmediate(transactions.deferred(), context));
         }
     }
 

@@ -22,9 +22,9 @@ import io.quorate.sql.copy.CopyOptions;
 import io.quorate.sql.copy.CopyReader;
 import io.quorate.sql.copy.CopyRowSize;
 import io.quorate.sql.ddl.RowTarget;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
-import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.exec.RepeatedInsert;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Name;
@@ -90,15 +90,15 @@ final class CopyStatements {
             List<ColumnDescriptor> columns = columns(source, table);
             List<@Nullable SqlType> types = new ArrayList<>();
             columns.forEach(column -> types.add(column.type()));
-            PhysicalPlan plan =
+            CompiledPlan plan =
                     session.plan(
                             Parser.parseStatement(Loader.insertSql(table, columns)), schema, types);
-            if (transactions.guard().awaitWritable(plan)) {
+            if (transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction =
                         isAlone
                                 ? transactions.forLoad(schema, table)
                                 : transactions.forStatement(schema);
-                if (transactions.guard().admit(schema, plan, transaction)) {
+                if (transactions.guard().admit(schema, plan.physical(), transaction)) {
                     return new UtilityResult.CopyIn(
                             new Loader(
                                     table, columns, options, schema, plan, transaction, isAlone));
@@ -123,15 +123,15 @@ final class CopyStatements {
                         case UtilityStatement.CopySource.Table source -> selectOf(source);
                     };
             Schema schema = transactions.schema();
-            PhysicalPlan plan = session.plan(query, schema, List.of());
-            if (plan.writes() && transactions.isReadOnly()) {
+            CompiledPlan plan = session.plan(query, schema, List.of());
+            if (plan.physical().writes() && transactions.isReadOnly()) {
                 throw new QuorateException(
                         ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                        "cannot execute " + plan.kind() + " in a read-only transaction");
+                        "cannot execute " + plan.physical().kind() + " in a read-only transaction");
             }
-            if (transactions.guard().awaitWritable(plan)) {
+            if (transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction = transactions.forStatement(schema);
-                if (transactions.guard().admit(schema, plan, transaction)) {
+                if (transactions.guard().admit(schema, plan.physical(), transaction)) {
                     return new UtilityResult.CopyOut(
                             new Unloader(plan, options, schema, transaction));
                 }
@@ -252,7 +252,7 @@ final class CopyStatements {
                 List<ColumnDescriptor> columns,
                 CopyOptions options,
                 Schema schema,
-                PhysicalPlan plan,
+                CompiledPlan plan,
                 Transaction transaction,
                 boolean isAlone) {
             this.table = table;
@@ -363,7 +363,7 @@ final class CopyStatements {
             rows++;
             if (rows % ROWS_PER_LOCK == 0) {
                 target.transaction().endStatement();
-                insert.endPiece(context);
+                insert.endBatch(context);
             }
             target.endRow();
         }
@@ -401,8 +401,8 @@ final class CopyStatements {
         private boolean endDue;
         private long rows;
 
-        Unloader(PhysicalPlan plan, CopyOptions options, Schema schema, Transaction transaction) {
-            columns = plan.columns();
+        Unloader(CompiledPlan plan, CopyOptions options, Schema schema, Transaction transaction) {
+            columns = plan.physical().columns();
             encoder = new CopyEncoder(options, columns.stream().map(OutputColumn::name).toList());
             this.options = options;
             headerDue = options.header() || options.binary();

@@ -4,8 +4,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.cache.KnownPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Meter;
-import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.exec.PlanJson;
 import io.quorate.sql.exec.PlanPrinter;
 import io.quorate.sql.parse.ast.Option;
@@ -127,7 +127,7 @@ final class Explanations {
                         : types.isEmpty() ? handle.literals() : parameters;
         Meter meter = options.measures() ? new Meter(clock) : null;
         RowPortal portal = session.measured(handle, values, meter);
-        PhysicalPlan plan = portal.plan();
+        CompiledPlan plan = portal.plan();
         long planned = clock.getAsLong();
         Map<String, Object> summary = new LinkedHashMap<>();
         if (options.measures()) {
@@ -154,9 +154,9 @@ final class Explanations {
         }
         List<@Nullable Object[]> rows = new ArrayList<>();
         if (options.json()) {
-            rows.add(new Object[] {PlanJson.of(plan, options.style(), meter, summary)});
+            rows.add(new Object[] {PlanJson.of(plan.physical(), options.style(), meter, summary)});
         } else {
-            PlanPrinter.text(plan, options.style(), meter)
+            PlanPrinter.text(plan.physical(), options.style(), meter)
                     .forEach(line -> rows.add(new Object[] {line}));
             summary.forEach((name, value) -> rows.add(new Object[] {name + ": " + text(value)}));
         }
@@ -178,7 +178,7 @@ final class Explanations {
         return known == null ? session.prepare("", explain.statement(), List.of()) : known;
     }
 
-    private static String source(StatementHandle handle, PhysicalPlan plan) {
+    private static String source(StatementHandle handle, CompiledPlan plan) {
         if (!handle.parameters().isEmpty()) {
             return handle.isGeneric(plan)
                     ? "generic, made for all values"

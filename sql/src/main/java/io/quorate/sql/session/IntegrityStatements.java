@@ -87,8 +87,9 @@ final class IntegrityStatements {
                         table.columns().stream().map(column -> column.withDomain(0)).toList(),
                         table.nextColumnId());
         BindContext context = new BindContext(schema, session.searchPath(), session.format());
-        return services.planner()
-                .conversion(services.binder().conversion(plain, table, Map.of(), context));
+        return new RowConversion(
+                services.planner()
+                        .conversion(services.binder().conversion(plain, table, Map.of(), context)));
     }
 
     /// Returns the command tag. CLUSTER is refused: rows are always in primary key order.

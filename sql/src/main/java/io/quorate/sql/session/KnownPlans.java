@@ -7,7 +7,7 @@ import io.quorate.sql.cache.KnownPlan;
 import io.quorate.sql.cache.PlanSpace;
 import io.quorate.sql.cache.StatementText;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -115,9 +115,9 @@ final class KnownPlans {
     void learn(
             String sql,
             int[] declared,
-            PhysicalPlan plan,
+            CompiledPlan plan,
             OpenLiterals literals,
-            Function<OpenLiterals, PhysicalPlan> planner) {
+            Function<OpenLiterals, CompiledPlan> planner) {
         PlanSpace space = space();
         if (space == null) {
             return;

@@ -1,6 +1,6 @@
 package io.quorate.sql.session;
 
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.plan.Planner;
 import java.lang.ref.WeakReference;
 import java.util.function.Supplier;
@@ -30,28 +30,31 @@ final class PlanChoice {
 
     /// Does not keep a plan alive that its statement has dropped.
     private record Judgement(
-            WeakReference<PhysicalPlan> generic, boolean dependsOnValues, double cost) {
-        Judgement(PhysicalPlan generic, Planner planner) {
-            this(new WeakReference<>(generic), generic.dependsOnValues(), planner.costOf(generic));
+            WeakReference<CompiledPlan> generic, boolean dependsOnValues, double cost) {
+        Judgement(CompiledPlan generic, Planner planner) {
+            this(
+                    new WeakReference<>(generic),
+                    generic.physical().dependsOnValues(),
+                    planner.costOf(generic.physical()));
         }
     }
 
     /// @param mode the value of `plan_cache_mode`
     /// @param generic made without the values
     /// @param custom makes a plan for them
-    PhysicalPlan choose(
-            String mode, PhysicalPlan generic, Supplier<PhysicalPlan> custom, Planner planner) {
-        if (generic.parameterTypes().isEmpty() || !wantsCustom(mode, generic, planner)) {
+    CompiledPlan choose(
+            String mode, CompiledPlan generic, Supplier<CompiledPlan> custom, Planner planner) {
+        if (generic.physical().parameterTypes().isEmpty() || !wantsCustom(mode, generic, planner)) {
             genericRuns++;
             return generic;
         }
-        PhysicalPlan plan = custom.get();
+        CompiledPlan plan = custom.get();
         customRuns++;
-        customCost += planner.costOf(plan) + planner.costOfMaking(plan);
+        customCost += planner.costOf(plan.physical()) + planner.costOfMaking(plan.physical());
         return plan;
     }
 
-    private boolean wantsCustom(String mode, PhysicalPlan generic, Planner planner) {
+    private boolean wantsCustom(String mode, CompiledPlan generic, Planner planner) {
         if (!mode.equals(AUTO)) {
             return mode.equals(CUSTOM);
         }

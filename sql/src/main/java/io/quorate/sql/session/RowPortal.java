@@ -7,10 +7,10 @@ import io.quorate.common.error.Retry;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.SchemaPin;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.exec.Meter;
-import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.spill.HeldRows;
@@ -37,7 +37,7 @@ final class RowPortal implements QueryPortal {
     private final StatementHandle handle;
     private final @Nullable Object[] parameters;
     private final @Nullable Meter meter;
-    private @Nullable PhysicalPlan plan;
+    private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
     private boolean isBegun;
     private boolean isCommitted;
@@ -140,16 +140,17 @@ final class RowPortal implements QueryPortal {
         transactions.requireUsable();
         boolean mayRunAlone = session.takeSyncExpected() && transactions.isFresh();
         services.schemas().refresh();
-        PhysicalPlan ready = planFor(transactions.schema());
-        if (ready.writes() && transactions.isReadOnly()) {
+        CompiledPlan ready = planFor(transactions.schema());
+        if (ready.physical().writes() && transactions.isReadOnly()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot execute " + ready.kind() + " in a read-only transaction");
+                    "cannot execute " + ready.physical().kind() + " in a read-only transaction");
         }
-        if (!ready.writes() || (inParts && session.isInBlock() && ready.canStream())) {
+        if (!ready.physical().writes() || (inParts && session.isInBlock() && ready.canStream())) {
             beginQuery(inParts);
         } else if (mayRunAlone
-                && ready.changedTables().stream().noneMatch(transactions.temporary()::has)) {
+                && ready.physical().changedTables().stream()
+                        .noneMatch(transactions.temporary()::has)) {
             changeAlone();
             isCommitted = true;
         } else {
@@ -161,7 +162,7 @@ final class RowPortal implements QueryPortal {
         Admitted admitted = admitInTransaction();
         Transaction.View pinned =
                 inParts && plan().canStream() ? admitted.transaction().view() : null;
-        if (pinned == null && plan().writes()) {
+        if (pinned == null && plan().physical().writes()) {
             changeInTransaction();
             return;
         }
@@ -174,8 +175,8 @@ final class RowPortal implements QueryPortal {
     }
 
     /// The plan by which it runs. Chosen once, and again where the schema has changed since.
-    private PhysicalPlan planFor(Schema schema) {
-        PhysicalPlan chosen = plan;
+    private CompiledPlan planFor(Schema schema) {
+        CompiledPlan chosen = plan;
         if (chosen == null || plannedFor != schema) {
             chosen = session.planOf(handle, parameters, schema);
             plan = chosen;
@@ -189,7 +190,7 @@ final class RowPortal implements QueryPortal {
     private Schema unblockedSchema() {
         while (true) {
             Schema schema = transactions.schema();
-            if (transactions.guard().awaitWritable(planFor(schema))) {
+            if (transactions.guard().awaitWritable(planFor(schema).physical())) {
                 return schema;
             }
             Cancellation.check();
@@ -203,7 +204,7 @@ final class RowPortal implements QueryPortal {
         while (true) {
             Schema schema = unblockedSchema();
             Transaction transaction = transactions.forStatement(schema);
-            if (transactions.guard().admit(schema, planFor(schema), transaction)) {
+            if (transactions.guard().admit(schema, planFor(schema).physical(), transaction)) {
                 return new Admitted(schema, transaction);
             }
             Cancellation.check();
@@ -216,16 +217,16 @@ final class RowPortal implements QueryPortal {
         SchemaGuard guard = transactions.guard();
         for (int attempt = 0; ; attempt++) {
             Schema schema = unblockedSchema();
-            PhysicalPlan ready = planFor(schema);
+            CompiledPlan ready = planFor(schema);
             LockMode mode =
-                    attempt < OPTIMISTIC_TRIES && !ready.access().locksRows()
+                    attempt < OPTIMISTIC_TRIES && !ready.physical().access().locksRows()
                             ? LockMode.OPTIMISTIC
                             : transactions.lockMode();
             Transaction transaction = transactions.alone(mode);
             try {
                 // Every commit needs this timestamp; drawn now, it also validates the lease.
                 transaction.readTimestamp();
-                if (!guard.admit(schema, ready, transaction)) {
+                if (!guard.admit(schema, ready.physical(), transaction)) {
                     throw SchemaPin.schemaChanged();
                 }
                 calls.beginStatement(schema, transaction);
@@ -276,7 +277,7 @@ final class RowPortal implements QueryPortal {
                         && error.code() == ErrorCode.SERIALIZATION_FAILURE);
     }
 
-    private void carryOut(PhysicalPlan ready, ExecutionContext context) {
+    private void carryOut(CompiledPlan ready, ExecutionContext context) {
         HeldRows rows = context.workspace().holdRows();
         try (Execution execution = ready.start(context)) {
             for (@Nullable Object[] row = execution.next(); row != null; row = execution.next()) {
@@ -284,8 +285,8 @@ final class RowPortal implements QueryPortal {
             }
             affected = execution.affectedRows();
         }
-        if (!ready.changedTables().isEmpty()) {
-            services.statistics().changed(ready.changedTables().getFirst(), affected);
+        if (!ready.physical().changedTables().isEmpty()) {
+            services.statistics().changed(ready.physical().changedTables().getFirst(), affected);
         }
         context.transaction().endStatement();
         changed = rows.read();
@@ -318,7 +319,7 @@ final class RowPortal implements QueryPortal {
     }
 
     private String tag() {
-        return switch (plan().kind()) {
+        return switch (plan().physical().kind()) {
             case SELECT -> "SELECT " + given;
             case INSERT -> "INSERT 0 " + affected;
             case UPDATE -> "UPDATE " + affected;
@@ -328,8 +329,8 @@ final class RowPortal implements QueryPortal {
     }
 
     /// The plan that it ran by, or will.
-    PhysicalPlan plan() {
-        PhysicalPlan chosen = plan;
+    CompiledPlan plan() {
+        CompiledPlan chosen = plan;
         return chosen == null ? planFor(transactions.schema()) : chosen;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.sql.session;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.bind.BindContext;
@@ -19,10 +20,11 @@ import io.quorate.sql.ddl.DdlSession;
 import io.quorate.sql.ddl.DefinitionUpgrade;
 import io.quorate.sql.ddl.SchemaTransaction;
 import io.quorate.sql.ddl.StoredExpressions;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -279,7 +281,7 @@ final class SchemaStatements implements DdlSession {
     @Override
     public @Nullable Object @Nullable [] firstRow(String sql) {
         Schema schema = transactions.schema();
-        PhysicalPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
+        CompiledPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
         try (Execution execution = plan.start(context(schema))) {
             return execution.next();
         }
@@ -288,7 +290,7 @@ final class SchemaStatements implements DdlSession {
     @Override
     public void change(String sql) {
         Schema schema = transactions.schema();
-        PhysicalPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
+        CompiledPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
         try (Execution execution = plan.start(context(schema))) {
             while (execution.next() != null) {
                 Cancellation.check();
@@ -298,16 +300,15 @@ final class SchemaStatements implements DdlSession {
 
     @Override
     public Execution run(StoredQuery query) {
-        return services.planner()
-                .plan(definitions().query(query))
+        return new CompiledPlan(services.planner().plan(definitions().query(query)))
                 .start(context(transactions.schema()));
     }
 
     Execution run(Query query, List<String> searchPath) {
         Schema schema = transactions.schema();
         BindContext context = new BindContext(schema, searchPath, session.format());
-        return services.planner()
-                .plan(services.binder().bind(query, context, List.of()))
+        return new CompiledPlan(
+                        services.planner().plan(services.binder().bind(query, context, List.of())))
                 .start(context(schema));
     }
 
@@ -347,8 +348,11 @@ final class SchemaStatements implements DdlSession {
     @Override
     public Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table) {
         ComputedColumns columns =
-                services.planner()
-                        .computed(table, services.binder().generatedOf(table, bindContext()));
+                new ComputedColumns(
+                        services.planner()
+                                .computed(
+                                        table,
+                                        services.binder().generatedOf(table, bindContext())));
         ExecutionContext context = context(changes().known());
         return row -> columns.fill(row, context);
     }
@@ -366,8 +370,8 @@ final class SchemaStatements implements DdlSession {
     @Override
     public UnaryOperator<@Nullable Object[]> conversion(
             TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
-        return services.planner()
-                .conversion(services.binder().conversion(before, after, using, bindContext()))
+        BoundConversion bound = services.binder().conversion(before, after, using, bindContext());
+        return new RowConversion(services.planner().conversion(bound))
                 .in(context(changes().known()));
     }
 

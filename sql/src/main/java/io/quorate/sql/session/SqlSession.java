@@ -19,9 +19,9 @@ import io.quorate.sql.bind.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.ddl.TemporaryObjects;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.exec.Meter;
-import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -290,7 +290,7 @@ public final class SqlSession implements Session {
         refreshSchema();
         Schema schema = transactions.schema();
         OpenLiterals literals = OpenLiterals.none();
-        PhysicalPlan plan = plan(statement, schema, types, literals);
+        CompiledPlan plan = plan(statement, schema, types, literals);
         known.learn(sql, declared, plan, literals, open -> plan(statement, schema, types, open));
         return StatementHandle.ofRows(this, statement, sql, types, plan, schema);
     }
@@ -305,7 +305,7 @@ public final class SqlSession implements Session {
         }
         if (isRowStatement(statement)) {
             Schema schema = transactions.schema();
-            PhysicalPlan plan = plan(statement, schema, declaredTypes);
+            CompiledPlan plan = plan(statement, schema, declaredTypes);
             return StatementHandle.ofRows(this, statement, text, declaredTypes, plan, schema);
         }
         return StatementHandle.ofUtility(this, statement, text, utilities.columnsOf(statement));
@@ -570,8 +570,8 @@ public final class SqlSession implements Session {
     /// The plan for one run.
     ///
     /// @param values of the parameters, or of the literals that the plan leaves open
-    PhysicalPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
-        PhysicalPlan generic = planOf(handle, schema);
+    CompiledPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
+        CompiledPlan generic = planOf(handle, schema);
         return handle.choice()
                 .choose(
                         settings.forStatements().planCacheMode(),
@@ -579,7 +579,12 @@ public final class SqlSession implements Session {
                         () ->
                                 planning(
                                         handle.statement(),
-                                        () -> planner().plan(boundOf(handle, schema), values)),
+                                        () ->
+                                                new CompiledPlan(
+                                                        planner()
+                                                                .plan(
+                                                                        boundOf(handle, schema),
+                                                                        values))),
                         services.planner());
     }
 
@@ -593,14 +598,14 @@ public final class SqlSession implements Session {
     }
 
     /// The plan for all values: the handle's own if the schema is still the one it was made for.
-    PhysicalPlan planOf(StatementHandle handle, Schema schema) {
+    CompiledPlan planOf(StatementHandle handle, Schema schema) {
         memory.use(handle);
-        PhysicalPlan known = handle.planFor(schema, searchPath());
+        CompiledPlan known = handle.planFor(schema, searchPath());
         if (known != null) {
             return known;
         }
-        PhysicalPlan plan = plan(handle.statement(), schema, declaredOf(handle));
-        if (!handle.hasColumns(plan.columns())) {
+        CompiledPlan plan = plan(handle.statement(), schema, declaredOf(handle));
+        if (!handle.hasColumns(plan.physical().columns())) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cached plan must not change result type")
@@ -610,17 +615,17 @@ public final class SqlSession implements Session {
         return plan;
     }
 
-    PhysicalPlan plan(Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
+    CompiledPlan plan(Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
         return plan(statement, schema, declaredTypes, OpenLiterals.none());
     }
 
-    private PhysicalPlan plan(
+    private CompiledPlan plan(
             Statement statement,
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
         BoundStatement bound = bind(statement, schema, declaredTypes, literals);
-        return planning(statement, () -> planner().plan(bound));
+        return planning(statement, () -> new CompiledPlan(planner().plan(bound)));
     }
 
     /// Planning changes nothing, so what breaks there is wrong with this statement only.

@@ -8,7 +8,7 @@ import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.cache.KnownPlan;
 import io.quorate.sql.cache.PlanSpace;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.type.SqlType;
@@ -34,7 +34,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     // Made when first asked for.
     private int @Nullable [] parameterOids;
 
-    private @Nullable PhysicalPlan plan;
+    private @Nullable CompiledPlan plan;
     private @Nullable Schema plannedFor;
     private List<String> plannedPath = List.of();
     private final PlanChoice choice = new PlanChoice();
@@ -50,7 +50,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     /// A dropped plan serves again while something else, such as the plan cache, keeps it alive.
     private @Nullable Dropped dropped;
 
-    private record Dropped(WeakReference<PhysicalPlan> plan, WeakReference<Schema> schema) {}
+    private record Dropped(WeakReference<CompiledPlan> plan, WeakReference<Schema> schema) {}
 
     /// For a statement with a plan.
     static StatementHandle ofRows(
@@ -58,15 +58,15 @@ final class StatementHandle implements Prepared, ScriptStatement {
             Statement statement,
             String text,
             List<@Nullable SqlType> declaredTypes,
-            PhysicalPlan plan,
+            CompiledPlan plan,
             Schema schema) {
         StatementHandle handle =
                 new StatementHandle(
                         statement,
                         text,
                         declaredTypes,
-                        plan.returnsRows(),
-                        columnsOf(session, plan.columns()),
+                        plan.physical().returnsRows(),
+                        columnsOf(session, plan.physical().columns()),
                         null,
                         NO_LITERALS);
         handle.planned(plan, schema, session.searchPath());
@@ -83,14 +83,14 @@ final class StatementHandle implements Prepared, ScriptStatement {
             KnownPlan known,
             @Nullable Object[] literals,
             Schema schema) {
-        PhysicalPlan plan = known.plan();
+        CompiledPlan plan = known.plan();
         StatementHandle handle =
                 new StatementHandle(
                         null,
                         text,
                         declaredTypes,
-                        plan.returnsRows(),
-                        columnsOf(session, plan.columns()),
+                        plan.physical().returnsRows(),
+                        columnsOf(session, plan.physical().columns()),
                         known,
                         literals);
         handle.planned(plan, schema, session.searchPath());
@@ -143,21 +143,21 @@ final class StatementHandle implements Prepared, ScriptStatement {
         return List.of(columns);
     }
 
-    void planned(PhysicalPlan newPlan, Schema schema, List<String> searchPath) {
+    void planned(CompiledPlan newPlan, Schema schema, List<String> searchPath) {
         plan = newPlan;
         hasPlan = true;
-        writes = newPlan.writes();
+        writes = newPlan.physical().writes();
         planBytes = PlanSpace.planBytes();
         dropped = null;
         bound = null;
         plannedFor = schema;
         plannedPath = searchPath;
-        parameterTypes = newPlan.parameterTypes();
+        parameterTypes = newPlan.physical().parameterTypes();
         parameterOids = null;
     }
 
     /// The plan, if it was made for just this schema and search path.
-    @Nullable PhysicalPlan planFor(Schema schema, List<String> searchPath) {
+    @Nullable CompiledPlan planFor(Schema schema, List<String> searchPath) {
         if (dropped != null) {
             plan = dropped.plan().get();
             plannedFor = dropped.schema().get();
@@ -181,7 +181,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     /// Whether it is the plan for all values.
-    boolean isGeneric(PhysicalPlan other) {
+    boolean isGeneric(CompiledPlan other) {
         return other == plan;
     }
 

@@ -8,8 +8,8 @@ import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
-import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
@@ -109,8 +109,8 @@ final class TableCopies {
             MaterializedQuery kept = new MaterializedQuery(bound.query(), create.withData());
             table = ddl.keepQuery(table, kept, statements);
         } else {
-            PhysicalPlan plan = session.plan(query, transactions.schema(), List.of());
-            table = statements.createTable(definition(create, plan.columns()));
+            CompiledPlan plan = session.plan(query, transactions.schema(), List.of());
+            table = statements.createTable(definition(create, plan.physical().columns()));
             if (table == null) {
                 return tag;
             }

@@ -11,7 +11,8 @@ import io.quorate.sql.ddl.RowTarget;
 import io.quorate.sql.ddl.SchemaManager;
 import io.quorate.sql.ddl.SchemaTransaction;
 import io.quorate.sql.ddl.TemporaryObjects;
-import io.quorate.sql.exec.DeferredDuties;
+import io.quorate.sql.exec.DeferredChecker;
+import io.quorate.sql.exec.DeferredChecks;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.txn.api.Isolation;
@@ -38,7 +39,7 @@ final class TransactionState {
     private final Cursors cursors;
     private final Supplier<ExecutionContext> contexts;
     private final List<Savepoint> savepoints = new ArrayList<>();
-    private final DeferredDuties deferred;
+    private final DeferredChecks deferred;
     private final Reservation savepointMemory;
     private final TemporaryObjects temporary;
     private final SchemaGuard guard;
@@ -56,7 +57,7 @@ final class TransactionState {
     private record Savepoint(
             String name,
             int mark,
-            DeferredDuties.Mark owed,
+            DeferredChecks.Mark deferred,
             TemporaryObjects.State temporary,
             Settings.Mark settings,
             long bytes) {}
@@ -70,7 +71,7 @@ final class TransactionState {
             Supplier<ExecutionContext> contexts,
             TemporaryObjects temporary,
             SessionMemory memory) {
-        deferred = new DeferredDuties(memory.running());
+        deferred = new DeferredChecks(memory.running());
         savepointMemory = memory.state().open("a savepoint");
         this.temporary = temporary;
         this.contexts = contexts;
@@ -215,7 +216,7 @@ final class TransactionState {
     }
 
     /// What the transaction owes to deferred constraints.
-    DeferredDuties deferred() {
+    DeferredChecks deferred() {
         return deferred;
     }
 
@@ -282,7 +283,7 @@ final class TransactionState {
         keepSavepoints(index + 1);
         Transaction open = Check.present(transaction, "a savepoint belongs to a transaction");
         open.rollbackTo(savepoint.mark());
-        deferred.rollbackTo(savepoint.owed());
+        deferred.rollbackTo(savepoint.deferred());
         temporary.rollbackTo(savepoint.temporary());
         settings.rollbackTo(savepoint.settings());
         SchemaTransaction own = changes;
@@ -320,7 +321,7 @@ final class TransactionState {
         try {
             if (open != null) {
                 cursors.beforeCommit();
-                checkDeferred(deferred::checkAll);
+                checkDeferred(context -> DeferredChecker.checkAll(deferred, context));
                 temporary.beforeCommit();
                 if (own != null) {
                     own.beforeCommit();

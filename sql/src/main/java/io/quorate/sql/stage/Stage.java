@@ -1,19 +1,17 @@
 package io.quorate.sql.stage;
 
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
 import io.quorate.sql.exec.RowOrigin;
-import io.quorate.sql.fragment.Fragment;
-import io.quorate.sql.spill.RowSource;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A step of a query that its tasks can do without looking at each other's rows.
 ///
-/// @param plan over one part of each input, or over part of a table: its leaves are [PlanNode.Given] with an
-///     [Input]; or what the gateway carries out by itself
+/// @param plan over one part of each input, or over part of a table: its leaves are [PlanNode.Given] with a
+///     [RowOrigin]; or what the gateway carries out by itself
 /// @param origin the step of the whole plan whose rows it gives; null where these are not yet whole groups
 /// @param table the rows that are read; null where there are inputs
 /// @param keys over the rows of the plan: rows with equal ones are in the same part of the output
@@ -25,7 +23,7 @@ record Stage(
         @Nullable PlanNode origin,
         List<Source> inputs,
         @Nullable KeyRange table,
-        List<Computed> keys,
+        List<Scalar> keys,
         List<SqlType> keyTypes,
         boolean isAlone,
         boolean isGateways) {
@@ -35,23 +33,4 @@ record Stage(
     /// @param stage its number
     /// @param isCopied whether each task reads all of it, and not only its part
     record Source(int stage, boolean isCopied) {}
-
-    /// What a task finds when it runs.
-    sealed interface Input extends RowOrigin {
-        @Override
-        default RowSource open() {
-            throw new IllegalStateException("a stage is read where its tasks run");
-        }
-
-        /// Rows of the table.
-        ///
-        /// @param positions of the columns that regions give
-        /// @param width of the rows
-        record Table(Fragment fragment, List<Integer> positions, int width) implements Input {}
-
-        /// What an earlier stage left, or a part of it.
-        ///
-        /// @param number among the stage's inputs
-        record Earlier(int number, boolean isCopied) implements Input {}
-    }
 }

@@ -10,13 +10,13 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.algebra.Rel.JoinKind;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
 import io.quorate.sql.exec.RowOrigin;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.fragment.ExprCodec;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.fragment.FragmentCodec;
+import io.quorate.sql.fragment.Pushdown;
 import io.quorate.sql.function.AggregateFunction;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.function.ResolvedAggregate;
@@ -41,10 +41,6 @@ final class StageCodec {
     private final Functions functions;
     private final ExprCodec expressions;
     private final FragmentCodec fragments;
-    private final Compiler compiler =
-            new Compiler(query -> {
-                throw Check.unreachable("no query travels to a task");
-            });
 
     StageCodec(Functions functions) {
         this.functions = functions;
@@ -53,17 +49,7 @@ final class StageCodec {
     }
 
     /// What a task needs of a stage.
-    record Work(PlanNode plan, List<Computed> keys, List<SqlType> keyTypes) {}
-
-    /// Where a task finds its rows.
-    interface Origins {
-        /// @param fragment for the regions
-        /// @param positions of the columns that they give in rows of this width
-        RowOrigin table(Fragment fragment, List<Integer> positions, int width);
-
-        /// @param isCopied whether it is all of the input, and not only the task's part
-        RowOrigin earlier(int input, boolean isCopied);
-    }
+    record Work(PlanNode plan, List<Scalar> keys, List<SqlType> keyTypes) {}
 
     /// @param parameters the values of `$1` and so on
     static ByteSlice write(Stage stage, @Nullable Object[] parameters) {
@@ -76,30 +62,30 @@ final class StageCodec {
     private record Writer(ByteWriter out, @Nullable Object[] parameters) {
         void stage(Stage stage) {
             node(stage.plan());
-            computed(stage.keys());
+            scalars(stage.keys());
             ExprCodec.writeTypes(stage.keyTypes(), out);
         }
 
         private void node(PlanNode node) {
             switch (node) {
-                case PlanNode.Given given -> input((Stage.Input) given.origin());
+                case PlanNode.Given given -> input(given.origin());
                 case PlanNode.Filter filter -> {
                     out.putByte(FILTER);
                     node(filter.input());
-                    computed(List.of(filter.condition()));
+                    scalars(List.of(filter.condition()));
                 }
                 case PlanNode.Project project -> {
                     out.putByte(PROJECT);
                     node(project.input());
-                    computed(project.expressions());
+                    scalars(project.expressions());
                 }
                 case PlanNode.HashJoin join -> {
                     out.putByte(JOIN);
                     out.putByte(numberOf(join.kind()));
                     node(join.left());
                     node(join.right());
-                    computed(join.leftKeys());
-                    computed(join.rightKeys());
+                    scalars(join.leftKeys());
+                    scalars(join.rightKeys());
                     ExprCodec.writeTypes(join.keyTypes(), out);
                     optional(join.residual());
                     out.putVarInt(join.leftWidth());
@@ -108,7 +94,7 @@ final class StageCodec {
                 case PlanNode.Aggregate aggregate -> {
                     out.putByte(AGGREGATE);
                     node(aggregate.input());
-                    computed(aggregate.groups());
+                    scalars(aggregate.groups());
                     out.putVarInt(aggregate.calls().size());
                     aggregate.calls().forEach(this::call);
                 }
@@ -116,9 +102,9 @@ final class StageCodec {
             }
         }
 
-        private void input(Stage.Input input) {
+        private void input(RowOrigin input) {
             switch (input) {
-                case Stage.Input.Table table -> {
+                case RowOrigin.Table table -> {
                     out.putByte(TABLE);
                     Fragment fragment = table.fragment();
                     out.putBytes(FragmentCodec.write(fragment));
@@ -126,7 +112,7 @@ final class StageCodec {
                     table.positions().forEach(out::putVarInt);
                     out.putVarInt(table.width());
                 }
-                case Stage.Input.Earlier earlier -> {
+                case RowOrigin.Earlier earlier -> {
                     out.putByte(EARLIER);
                     out.putVarInt(earlier.number());
                     out.putBoolean(earlier.isCopied());
@@ -146,22 +132,22 @@ final class StageCodec {
             ExprCodec.writeTypes(call.resolved().argumentTypes(), out);
             ExprCodec.writeType(call.type(), out);
             out.putBoolean(call.distinct());
-            computed(grouped.arguments());
+            scalars(grouped.arguments());
             optional(grouped.filter());
         }
 
-        private void optional(@Nullable Computed computed) {
-            computed(computed == null ? List.of() : List.of(computed));
+        private void optional(@Nullable Scalar scalar) {
+            scalars(scalar == null ? List.of() : List.of(scalar));
         }
 
-        private void computed(List<Computed> all) {
+        private void scalars(List<Scalar> all) {
             ExprCodec.writeAll(all.stream().map(each -> portable(each.expr())).toList(), out);
         }
 
         /// A column that is passed on unread may be of a type that is not known elsewhere.
         private Expr portable(Expr expr) {
             return expr instanceof Expr.ColumnRef(int slot, SqlType type)
-                            && !FragmentCodec.isPortable(type)
+                            && !Pushdown.isPortable(type)
                     ? new Expr.ColumnRef(slot, SqlType.TEXT)
                     : withValues(expr);
         }
@@ -176,18 +162,18 @@ final class StageCodec {
         }
     }
 
-    Work read(ByteSlice bytes, Origins origins) {
+    Work read(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
         if (version != VERSION) {
             throw new CorruptBytes("a stage of version " + version);
         }
-        Work work = new Work(node(in, origins), computed(in), ExprCodec.readTypes(in));
+        Work work = new Work(node(in), scalars(in), ExprCodec.readTypes(in));
         in.expectEnd();
         return work;
     }
 
-    private PlanNode node(ByteReader in, Origins origins) {
+    private PlanNode node(ByteReader in) {
         int kind = in.getByte();
         return switch (kind) {
             case TABLE -> {
@@ -196,19 +182,21 @@ final class StageCodec {
                 for (int left = ExprCodec.readTypes(in).size(); left > 0; left--) {
                     positions.add(in.getVarInt());
                 }
-                yield new PlanNode.Given(origins.table(fragment, positions, in.getVarInt()), 1);
+                yield new PlanNode.Given(
+                        new RowOrigin.Table(fragment, positions, in.getVarInt()), 1);
             }
-            case EARLIER -> new PlanNode.Given(origins.earlier(in.getVarInt(), in.getBoolean()), 1);
-            case FILTER -> new PlanNode.Filter(node(in, origins), computed(in).getFirst(), 1);
-            case PROJECT -> new PlanNode.Project(node(in, origins), computed(in), 1);
+            case EARLIER ->
+                    new PlanNode.Given(new RowOrigin.Earlier(in.getVarInt(), in.getBoolean()), 1);
+            case FILTER -> new PlanNode.Filter(node(in), scalars(in).getFirst(), 1);
+            case PROJECT -> new PlanNode.Project(node(in), scalars(in), 1);
             case JOIN -> {
                 JoinKind joinKind = kindOf(in.getByte());
                 yield new PlanNode.HashJoin(
                         joinKind,
-                        node(in, origins),
-                        node(in, origins),
-                        computed(in),
-                        computed(in),
+                        node(in),
+                        node(in),
+                        scalars(in),
+                        scalars(in),
                         ExprCodec.readTypes(in),
                         optional(in),
                         in.getVarInt(),
@@ -216,8 +204,8 @@ final class StageCodec {
                         1);
             }
             case AGGREGATE -> {
-                PlanNode input = node(in, origins);
-                List<Computed> groups = computed(in);
+                PlanNode input = node(in);
+                List<Scalar> groups = scalars(in);
                 List<PlanNode.GroupedCall> calls = new ArrayList<>();
                 for (int left = in.getCount(); left > 0; left--) {
                     calls.add(call(in));
@@ -249,24 +237,24 @@ final class StageCodec {
                     default -> throw new CorruptBytes("an aggregate in the phase " + phase);
                 };
         boolean distinct = in.getBoolean();
-        List<Computed> arguments = computed(in);
-        Computed filter = optional(in);
+        List<Scalar> arguments = scalars(in);
+        Scalar filter = optional(in);
         AggregateCall call =
                 new AggregateCall(
                         resolved,
-                        arguments.stream().map(Computed::expr).toList(),
+                        arguments.stream().map(Scalar::expr).toList(),
                         distinct,
                         List.of(),
                         filter == null ? null : filter.expr());
         return new PlanNode.GroupedCall(call, arguments, List.of(), filter);
     }
 
-    private List<Computed> computed(ByteReader in) {
-        return compiler.compileAll(expressions.readAll(in));
+    private List<Scalar> scalars(ByteReader in) {
+        return expressions.readAll(in).stream().map(Scalar::of).toList();
     }
 
-    private @Nullable Computed optional(ByteReader in) {
-        List<Computed> found = computed(in);
+    private @Nullable Scalar optional(ByteReader in) {
+        List<Scalar> found = scalars(in);
         return found.isEmpty() ? null : found.getFirst();
     }
 

@@ -6,9 +6,9 @@ import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.GroupingSets;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.exec.Compiler;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.PlanNode;
+import io.quorate.sql.exec.RowOrigin;
+import io.quorate.sql.exec.Scalar;
 import io.quorate.sql.fragment.Fragment;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.type.SqlType;
@@ -20,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Cuts a part of a plan into stages: below each side of a join, and between grouping rows where they are
 /// and putting the groups together. A small side of a join is copied to wherever the other side's rows are.
 final class StageCutter {
-    private static final Compiler COMPILER =
-            new Compiler(query -> {
-                throw Check.unreachable("stages have no subqueries");
-            });
 
     private final Function<PlanNode.Gather, @Nullable Fragment> fragments;
     private final int copies;
@@ -56,7 +52,7 @@ final class StageCutter {
     }
 
     /// Adds the stage that ends with a step; answers its number.
-    private int stage(PlanNode node, List<Computed> keys, List<SqlType> keyTypes) {
+    private int stage(PlanNode node, List<Scalar> keys, List<SqlType> keyTypes) {
         Draft draft = new Draft();
         // Only tasks know the values of parameters in keys.
         draft.isGateways =
@@ -69,7 +65,7 @@ final class StageCutter {
             PlanNode plan,
             @Nullable PlanNode origin,
             Draft draft,
-            List<Computed> keys,
+            List<Scalar> keys,
             List<SqlType> keyTypes) {
         stages.add(
                 new Stage(
@@ -143,13 +139,13 @@ final class StageCutter {
             fragment = gather.fragment();
         }
         return new PlanNode.Given(
-                new Stage.Input.Table(fragment, gather.positions(), table.columns().size()),
+                new RowOrigin.Table(fragment, gather.positions(), table.columns().size()),
                 gather.rows());
     }
 
     private static PlanNode earlier(int stage, boolean isCopied, Draft draft) {
         draft.inputs.add(new Stage.Source(stage, isCopied));
-        return new PlanNode.Given(new Stage.Input.Earlier(draft.inputs.size() - 1, isCopied), 1);
+        return new PlanNode.Given(new RowOrigin.Earlier(draft.inputs.size() - 1, isCopied), 1);
     }
 
     private PlanNode aggregate(PlanNode.Aggregate aggregate, Draft draft) {
@@ -163,9 +159,9 @@ final class StageCutter {
             return with(
                     aggregate, earlier(input, false, draft), aggregate.groups(), aggregate.calls());
         }
-        List<Computed> keys = new ArrayList<>();
+        List<Scalar> keys = new ArrayList<>();
         for (SqlType type : keyTypes) {
-            keys.add(COMPILER.compile(new Expr.ColumnRef(keys.size(), type)));
+            keys.add(Scalar.of(new Expr.ColumnRef(keys.size(), type)));
         }
         List<PlanNode.GroupedCall> first = new ArrayList<>();
         List<PlanNode.GroupedCall> last = new ArrayList<>();
@@ -181,7 +177,7 @@ final class StageCutter {
             last.add(
                     new PlanNode.GroupedCall(
                             PartialCalls.takingStates(call, state),
-                            List.of(COMPILER.compile(state)),
+                            List.of(Scalar.of(state)),
                             List.of(),
                             null));
         }
@@ -195,7 +191,7 @@ final class StageCutter {
     private static PlanNode with(
             PlanNode.Aggregate aggregate,
             PlanNode input,
-            List<Computed> groups,
+            List<Scalar> groups,
             List<PlanNode.GroupedCall> calls) {
         return new PlanNode.Aggregate(
                 input, groups, calls, GroupingSets.plain(groups.size()), aggregate.rows());

@@ -5,8 +5,10 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.TableAccess;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
+import io.quorate.sql.exec.GivenRows;
 import io.quorate.sql.exec.JoinKeys;
 import io.quorate.sql.exec.PhysicalPlan;
 import io.quorate.sql.exec.RowHash;
@@ -28,7 +30,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out one task, by one thread.
-final class StageTask implements StageCodec.Origins {
+final class StageTask {
     private final Surroundings around;
     private final Assignment assignment;
     private final Transaction transaction;
@@ -82,7 +84,7 @@ final class StageTask implements StageCodec.Origins {
     }
 
     private void fill(PartedRows output, Workspace workspace) {
-        StageCodec.Work work = around.codec().read(assignment.stage(), this);
+        StageCodec.Work work = around.codec().read(assignment.stage());
         RowHash hash = new RowHash(work.keys(), work.keyTypes());
         PhysicalPlan plan =
                 new PhysicalPlan(
@@ -94,7 +96,7 @@ final class StageTask implements StageCodec.Origins {
                         List.of(),
                         TableAccess.NONE);
         ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
-        try (Execution rows = plan.start(context)) {
+        try (Execution rows = new CompiledPlan(plan).startStage(context, this::rowsOf)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 output.add(hash.of(row), row);
             }
@@ -102,12 +104,15 @@ final class StageTask implements StageCodec.Origins {
         output.finish();
     }
 
-    @Override
-    public RowOrigin table(Fragment fragment, List<Integer> positions, int width) {
-        return new Table(fragment, positions, width);
+    private GivenRows rowsOf(RowOrigin origin) {
+        return switch (origin) {
+            case RowOrigin.Table table ->
+                    new Table(table.fragment(), table.positions(), table.width());
+            case RowOrigin.Earlier earlier -> earlier(earlier.number(), earlier.isCopied());
+        };
     }
 
-    private final class Table implements RowOrigin {
+    private final class Table implements GivenRows {
         private final Fragment fragment;
         private final List<Integer> positions;
         private final int width;
@@ -119,7 +124,7 @@ final class StageTask implements StageCodec.Origins {
         }
 
         @Override
-        public RowOrigin restricted(int slot, JoinKeys keys) {
+        public GivenRows restricted(int slot, JoinKeys keys) {
             int column = positions.indexOf(slot);
             ByteSlice filter = keys.filter();
             if (column < 0
@@ -145,8 +150,7 @@ final class StageTask implements StageCodec.Origins {
         }
     }
 
-    @Override
-    public RowOrigin earlier(int input, boolean isCopied) {
+    private GivenRows earlier(int input, boolean isCopied) {
         return () -> {
             FetchedRows rows =
                     new FetchedRows(

@@ -8,7 +8,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.region.api.KeyRange;
-import io.quorate.sql.exec.Stages;
+import io.quorate.sql.exec.Meter;
 import io.quorate.sql.stage.StageRequest.Assignment;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -403,8 +403,8 @@ final class StagedQuery implements AutoCloseable {
         return tasks.get(stage).stream().mapToLong(task -> task.rows).sum();
     }
 
-    Stages.Effort effort() {
-        return new Stages.Effort(
+    Meter.StageEffort effort() {
+        return new Meter.StageEffort(
                 tasks.size(),
                 tasks.stream().mapToInt(List::size).sum(),
                 attempts.get(),

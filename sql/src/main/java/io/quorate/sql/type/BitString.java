@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A value of `bit(n)` and `bit varying(n)`: any number of bits, the first one the highest of the first
 /// byte. Immutable.
 public final class BitString implements Comparable<BitString> {
+    /// The most bits that `bit(n)` takes.
+    static final int LENGTH_MAX = 83_886_080;
+
     public static final BitString EMPTY = new BitString(0, new byte[0]);
 
     private final int length;

@@ -8,8 +8,6 @@ import io.quorate.common.error.QuorateException;
 
 /// How bit strings are fitted to their types, and what they are as bytes.
 final class BitStrings {
-    /// The most bits that `bit(n)` takes.
-    static final int LENGTH_MAX = 83_886_080;
 
     private BitStrings() {}
 

@@ -72,51 +72,9 @@ public final class Casts {
         return row != null && row.method() == 'b' && row.context() == CastContext.IMPLICIT;
     }
 
-    /// Fits a value of the type to the type's modifier. Not explicit (an assignment): what does not
-    /// fit is 22001 or 22003. Explicit: strings are cut.
-    public static Object coerceToTypmod(SqlType type, Object value, boolean explicit) {
-        if (type.typmod() < 0) {
-            return value;
-        }
-        return switch (type.kind()) {
-            case VARCHAR -> StringTypes.fitVarchar(type, (String) value, explicit);
-            case BPCHAR -> StringTypes.fitBpchar(type, (String) value, explicit);
-            case NUMERIC -> Coercions.fitNumeric(type, (Numeric) value);
-            case TIME -> DateTimes.roundMicros((Long) value, type.typmod());
-            case BIT, VARBIT -> BitStrings.fit(type, (BitString) value, explicit);
-            case TIMETZ ->
-                    new ZonedTime(
-                            DateTimes.roundMicros(((ZonedTime) value).micros(), type.typmod()),
-                            ((ZonedTime) value).offsetSeconds());
-            case TIMESTAMP, TIMESTAMPTZ ->
-                    DateTimes.isTimestampFinite((Long) value)
-                            ? (Object)
-                                    DateTimes.checkTimestamp(
-                                            DateTimes.roundMicros((Long) value, type.typmod()))
-                            : value;
-            case INTERVAL -> IntervalText.fit((Interval) value, type.typmod());
-            case ARRAY -> fitElements(type, (SqlArray) value, explicit);
-            case UNSIGNED8, MONEY -> value;
-            case BOOL, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, TEXT, CHAR, NAME, UNKNOWN -> value;
-            case CUSTOM, RANGE, MULTIRANGE -> value;
-            case BYTEA, DATE, UUID, ENUM, JSON, JSONB, JSONPATH, VECTOR, RECORD, VOID, PSEUDO ->
-                    value;
-        };
-    }
-
     /// Every row of `pg_cast`.
     public static List<CastRow> all() {
         return List.copyOf(ROWS.values());
-    }
-
-    private static Object fitElements(SqlType type, SqlArray array, boolean explicit) {
-        SqlType elementType = TypeText.elementOf(type);
-        @Nullable Object[] elements = array.toArray();
-        for (int i = 0; i < elements.length; i++) {
-            Object element = elements[i];
-            elements[i] = element == null ? null : coerceToTypmod(elementType, element, explicit);
-        }
-        return array.withElements(array.elementType(), elements);
     }
 
     private static boolean takesAny(SqlType pseudo, SqlType source) {

@@ -4,7 +4,6 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,9 @@ final class Coercions {
         @Override
         public @Nullable Object apply(@Nullable Object value, SessionFormat format) {
             Object changed = first.apply(value, format);
-            return changed == null ? null : Casts.coerceToTypmod(target, changed, explicit);
+            return changed == null
+                    ? null
+                    : TypmodCoercion.coerceToTypmod(target, changed, explicit);
         }
     }
 
@@ -420,41 +421,6 @@ final class Coercions {
             throw TypeErrors.dateTimeOverflow("date out of range for timestamp");
         }
         return DateTimes.timestamp(days, 0);
-    }
-
-    /// Rounds to the scale; 22003 where more digits stand before the point than there is room for.
-    static Numeric fitNumeric(SqlType type, Numeric value) {
-        int precision = Typmods.numericPrecision(type.typmod());
-        int scale = Typmods.numericScale(type.typmod());
-        if (!value.isFinite()) {
-            if (value.isNaN()) {
-                return value;
-            }
-            throw fieldOverflow(
-                    "A field with precision "
-                            + precision
-                            + ", scale "
-                            + scale
-                            + " cannot hold an infinite value.");
-        }
-        BigDecimal rounded = value.toBigDecimal().setScale(scale, RoundingMode.HALF_UP);
-        int digitsMax = precision - scale;
-        if (rounded.signum() != 0 && rounded.precision() - rounded.scale() > digitsMax) {
-            throw fieldOverflow(
-                    "A field with precision "
-                            + precision
-                            + ", scale "
-                            + scale
-                            + " must round to an absolute value less than "
-                            + (digitsMax == 0 ? "1" : "10^" + digitsMax)
-                            + ".");
-        }
-        return Numeric.of(rounded);
-    }
-
-    private static QuorateException fieldOverflow(String detail) {
-        return new QuorateException(ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "numeric field overflow")
-                .withDetail(detail);
     }
 
     private static QuorateException noWay(SqlType source, SqlType target) {

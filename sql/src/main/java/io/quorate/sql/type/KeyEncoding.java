@@ -93,7 +93,7 @@ public final class KeyEncoding {
             case FLOAT8 -> doubleOf(reader.getLong());
             case NUMERIC -> NumericKey.decode(reader);
             case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID -> getText(reader);
-            case BPCHAR -> Casts.coerceToTypmod(type, getText(reader), true);
+            case BPCHAR -> TypmodCoercion.coerceToTypmod(type, getText(reader), true);
             case BYTEA -> getGroups(reader);
             case INTERVAL -> getLength(reader);
             case JSONB -> JsonKey.decode(reader);

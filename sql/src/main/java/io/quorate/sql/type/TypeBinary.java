@@ -79,7 +79,7 @@ public final class TypeBinary {
         try {
             Object value = read(type, reader);
             reader.expectEnd();
-            return type.typmod() < 0 ? value : Casts.coerceToTypmod(type, value, false);
+            return type.typmod() < 0 ? value : TypmodCoercion.coerceToTypmod(type, value, false);
         } catch (CorruptBytes damaged) {
             throw new QuorateException(
                     ErrorCode.INVALID_BINARY_REPRESENTATION,

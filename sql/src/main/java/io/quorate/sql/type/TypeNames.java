@@ -208,7 +208,7 @@ public final class TypeNames {
     }
 
     private static int bits(String name, List<Integer> modifiers) {
-        return length(name, modifiers, BitStrings.LENGTH_MAX);
+        return length(name, modifiers, BitString.LENGTH_MAX);
     }
 
     private static int length(String name, List<Integer> modifiers, int lengthMax) {

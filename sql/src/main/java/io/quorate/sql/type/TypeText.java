@@ -102,7 +102,7 @@ public final class TypeText {
                     }
                     case PSEUDO -> throw noForm(type, "accept");
                 };
-        return type.typmod() < 0 ? value : Casts.coerceToTypmod(type, value, false);
+        return type.typmod() < 0 ? value : TypmodCoercion.coerceToTypmod(type, value, false);
     }
 
     private static String encodeOid(SqlType type, long oid, SessionFormat format) {

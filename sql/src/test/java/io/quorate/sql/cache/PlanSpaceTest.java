@@ -9,7 +9,7 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
-import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.function.Functions;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.plan.Planner;
@@ -38,16 +38,17 @@ final class PlanSpaceTest {
         space.learn(sql, text, plan(sql, literals), literals, open -> plan(sql, open));
     }
 
-    private PhysicalPlan plan(String sql, OpenLiterals literals) {
+    private CompiledPlan plan(String sql, OpenLiterals literals) {
         BindContext context = new BindContext(schema, PATH, SessionFormat.DEFAULT);
-        return new Planner()
-                .plan(
-                        new Binder(Functions.builtin())
-                                .bind(
-                                        Parser.parseScript(sql).getFirst().statement(),
-                                        context,
-                                        List.of(),
-                                        literals));
+        return new CompiledPlan(
+                new Planner()
+                        .plan(
+                                new Binder(Functions.builtin())
+                                        .bind(
+                                                Parser.parseScript(sql).getFirst().statement(),
+                                                context,
+                                                List.of(),
+                                                literals)));
     }
 
     private @Nullable Object @Nullable [] literalsOf(String sql) {

@@ -11,9 +11,11 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.ExecutionContext;
 import io.quorate.sql.exec.PhysicalPlan;
+import io.quorate.sql.exec.PlanPrinter;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.Functions;
@@ -73,7 +75,7 @@ final class TestDatabase {
     }
 
     List<String> explain(String sql) {
-        return planner.plan(bind(sql)).explain();
+        return PlanPrinter.text(planner.plan(bind(sql)), PlanPrinter.Style.PLAIN, null);
     }
 
     /// The names of the columns and the rows, the number of rows changed, or the error. Rows of a query
@@ -96,7 +98,7 @@ final class TestDatabase {
         BoundStatement bound = bind(sql);
         PhysicalPlan plan = planner.plan(bound);
         List<String> lines = new ArrayList<>();
-        try (Execution execution = plan.start(context())) {
+        try (Execution execution = new CompiledPlan(plan).start(context())) {
             for (@Nullable Object[] row = execution.next(); row != null; row = execution.next()) {
                 lines.add(text(row, plan.columns()));
             }

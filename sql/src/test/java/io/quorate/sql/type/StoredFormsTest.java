@@ -195,7 +195,7 @@ class StoredFormsTest {
                 }
                 yield Multirange.of(type, ranges);
             }
-            default -> Casts.coerceToTypmod(type, aText(random), true);
+            default -> TypmodCoercion.coerceToTypmod(type, aText(random), true);
         };
     }
 

@@ -5,8 +5,8 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.exec.Computed;
 import io.quorate.sql.exec.IndexAccess;
+import io.quorate.sql.exec.Scalar;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -116,7 +116,7 @@ public final class AccessPath {
     }
 
     /// The path as part of a plan.
-    public IndexAccess access(Function<Expr, Computed> compiler) {
+    public IndexAccess access(Function<Expr, Scalar> compiler) {
         // Spans share atoms, whose subqueries are planned and run once.
         IdentityHashMap<Atom, IndexAccess.Constraint> compiled = new IdentityHashMap<>();
         Function<Atom, IndexAccess.Constraint> compile =

@@ -5,289 +5,76 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.ConstraintChecks.Distinct;
+import io.quorate.sql.exec.ConstraintChecks.Gone;
+import io.quorate.sql.exec.ConstraintChecks.Referring;
 import io.quorate.sql.row.TableRows;
-import io.quorate.sql.spill.HeapSize;
 import io.quorate.sql.type.Coercion;
-import io.quorate.sql.type.Datums;
-import io.quorate.sql.type.KeyEncoding;
-import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeText;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement owes to foreign keys, gathered while it writes and done at its end, as SQL has it:
-/// the actions upon rows that referred to what is gone, in the order of the changes, and then the
-/// search for what new rows refer to, and for duplicates where the index does not refuse them.
-/// [DeferredDuties] takes over what may wait for the commit.
+/// Runs the queued [ConstraintChecks] at the end of a statement: first the referential actions, in the order
+/// of the changes, then the lookups of referenced rows, then the search for duplicates.
 ///
 /// A row may refer to another only while it holds a lock on the key it refers by. Whoever takes a key
 /// away locks it, too, and then looks for rows that refer to it; the lock is refused as that of a
 /// newer row where a referring row was committed since the statement's snapshot, so that the statement
 /// runs again and sees it. There is one kind of lock: rows that refer to the same key take turns
 /// until they commit.
-final class KeyDuties {
+final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
-    /// How many rows a transaction may owe something.
-    static final long OWED_MAX = 5_000_000;
+    private final Deque<Referring> referring;
+    private final Deque<Gone> gone;
+    private final Deque<Distinct> distinct;
 
-    /// Something that a row owes to a constraint.
-    sealed interface Duty {
-        PlanNode.ChangedTable table();
-
-        long constraintOid();
-
-        Deferral deferral();
+    private ConstraintChecker(ConstraintChecks checks) {
+        referring = checks.referring();
+        gone = checks.gone();
+        distinct = checks.distinct();
     }
 
-    /// A row that refers to another.
-    record Referring(
-            PlanNode.ChangedTable table,
-            TableKeys.Reference reference,
-            ByteSlice rowKey,
-            @Nullable Object[] row)
-            implements Duty {
-        @Override
-        public long constraintOid() {
-            return reference.key().oid();
-        }
-
-        @Override
-        public Deferral deferral() {
-            return reference.key().deferral();
+    /// Runs the checks of the frame's run that are not deferred, and those that they cause.
+    static void checkStatement(Frame frame) {
+        ConstraintChecks checks = frame.run().checks();
+        defer(frame);
+        if (checks.size() > 0) {
+            new ConstraintChecker(checks).checkAll(frame);
         }
     }
 
-    /// A row with values that no other may have, where the index takes them twice.
-    private record Distinct(
-            PlanNode.ChangedTable table, IndexDescriptor index, @Nullable Object[] row)
-            implements Duty {
-        @Override
-        public long constraintOid() {
-            return index.oid();
-        }
+    /// Looks up what new rows refer to outside their own table; the rest waits.
+    static void checkOtherTables(Frame frame) {
+        defer(frame);
+        new ConstraintChecker(frame.run().checks()).lookUpInOtherTables(frame);
+    }
 
-        @Override
-        public Deferral deferral() {
-            return index.deferral();
+    /// Hands the deferred checks over to the transaction.
+    private static void defer(Frame frame) {
+        DeferredChecks later = frame.context().deferred();
+        if (later != null) {
+            later.takeFrom(frame.run().checks());
         }
     }
 
-    /// A row that others may have referred to.
-    ///
-    /// @param newRow null where it was deleted
-    private record Gone(
-            PlanNode.ChangedTable table,
-            TableKeys.Dependent dependent,
-            @Nullable Object[] oldRow,
-            @Nullable Object @Nullable [] newRow)
-            implements Duty {
-        @Override
-        public long constraintOid() {
-            return dependent.key().oid();
-        }
-
-        Action action() {
-            return newRow == null ? dependent.key().onDelete() : dependent.key().onUpdate();
-        }
-
-        /// What is done about other rows is done at once.
-        @Override
-        public Deferral deferral() {
-            return action() == Action.NO_ACTION
-                    ? dependent.key().deferral()
-                    : Deferral.NOT_DEFERRABLE;
-        }
-    }
-
-    private final Deque<Referring> referring = new ArrayDeque<>();
-    private final Deque<Gone> gone = new ArrayDeque<>();
-    private final Deque<Distinct> distinct = new ArrayDeque<>();
-
-    /// The row keys of `referring`; built when a row first moves to another key.
-    private @Nullable Set<ByteSlice> referringKeys;
-
-    /// Of the checks that were queued since the queues were last empty.
-    private long queuedBytes;
-
-    /// What a pending check keeps alive.
-    static long bytesOf(Duty duty) {
-        return HeapSize.MAP_ENTRY
-                + switch (duty) {
-                    case Referring each -> HeapSize.of(each.rowKey()) + HeapSize.of(each.row());
-                    case Gone each ->
-                            HeapSize.of(each.oldRow())
-                                    + (each.newRow() == null ? 0 : HeapSize.of(each.newRow()));
-                    case Distinct each -> HeapSize.of(each.row());
-                };
-    }
-
-    private void queue(Duty duty) {
-        queuedBytes = (size() == 0 ? 0 : queuedBytes) + bytesOf(duty);
-        StatementMemory.need(queuedBytes);
-        add(duty);
-    }
-
-    void add(Duty duty) {
-        switch (duty) {
-            case Referring each -> referring.add(each);
-            case Gone each -> gone.add(each);
-            case Distinct each -> distinct.add(each);
-        }
-    }
-
-    /// A row has an entry in an index that takes the same values twice, for a constraint that does not.
-    void entered(PlanNode.ChangedTable table, IndexDescriptor index, @Nullable Object[] row) {
-        if (hasAll(row, table.rows().table().positionsOf(index))) {
-            queue(new Distinct(table, index, row));
-        }
-    }
-
-    void inserted(PlanNode.ChangedTable table, ByteSlice rowKey, @Nullable Object[] row) {
-        for (TableKeys.Reference reference : table.keys().references()) {
-            refer(table, reference, rowKey, row);
-        }
-    }
-
-    void deleted(PlanNode.ChangedTable table, @Nullable Object[] row) {
-        for (TableKeys.Dependent dependent : table.keys().dependents()) {
-            if (hasAll(row, dependent.referenced())) {
-                queue(new Gone(table, dependent, row, null));
-            }
-        }
-    }
-
-    void updated(
-            @Nullable DeferredDuties deferred,
-            PlanNode.ChangedTable table,
-            ByteSlice oldKey,
-            ByteSlice newKey,
-            @Nullable Object[] oldRow,
-            @Nullable Object[] newRow) {
-        TableDescriptor descriptor = table.rows().table();
-        for (TableKeys.Reference reference : table.keys().references()) {
-            // A pending check finds its row by key, so it has to follow a row that moves.
-            if (differ(descriptor, oldRow, newRow, reference.positions())
-                    || (!oldKey.equals(newKey) && hasPendingCheck(oldKey, deferred))) {
-                refer(table, reference, newKey, newRow);
-            }
-        }
-        for (TableKeys.Dependent dependent : table.keys().dependents()) {
-            if (hasAll(oldRow, dependent.referenced())
-                    && (differ(descriptor, oldRow, newRow, dependent.referenced())
-                            || differInForm(descriptor, oldRow, newRow, dependent.referenced()))) {
-                queue(new Gone(table, dependent, oldRow, newRow));
-            }
-        }
-    }
-
-    private boolean hasPendingCheck(ByteSlice rowKey, @Nullable DeferredDuties deferred) {
-        if (referringKeys == null) {
-            referringKeys =
-                    referring.stream()
-                            .map(Referring::rowKey)
-                            .collect(Collectors.toCollection(TreeSet::new));
-        }
-        return referringKeys.contains(rowKey)
-                || (deferred != null && deferred.hasReferringRow(rowKey));
-    }
-
-    private void refer(
-            PlanNode.ChangedTable table,
-            TableKeys.Reference reference,
-            ByteSlice rowKey,
-            @Nullable Object[] row) {
-        int nulls = 0;
-        for (int position : reference.positions()) {
-            nulls += row[position] == null ? 1 : 0;
-        }
-        if (nulls == 0) {
-            queue(new Referring(table, reference, rowKey, row));
-            if (referringKeys != null) {
-                referringKeys.add(rowKey);
-            }
-        } else if (reference.key().full() && nulls < reference.positions().length) {
-            throw violation(table, reference)
-                    .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
-        }
-    }
-
-    private static boolean hasAll(@Nullable Object[] row, int[] positions) {
-        for (int position : positions) {
-            if (row[position] == null) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean differ(
-            TableDescriptor table,
-            @Nullable Object[] one,
-            @Nullable Object[] other,
-            int[] positions) {
-        for (int position : positions) {
-            Object left = one[position];
-            Object right = other[position];
-            SqlType type = table.columns().get(position).type();
-            boolean same =
-                    left == null || right == null
-                            ? left == right
-                            : Datums.compare(type, left, right) == 0;
-            if (!same) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// Whether equal values are written differently, as 1 and 1.0. For referential actions that is a change.
-    private static boolean differInForm(
-            TableDescriptor table,
-            @Nullable Object[] one,
-            @Nullable Object[] other,
-            int[] positions) {
-        for (int position : positions) {
-            if (!KeyEncoding.isExact(table.columns().get(position).type())
-                    && !DuplicateKey.shown(table, position, one, SessionFormat.DEFAULT)
-                            .equals(
-                                    DuplicateKey.shown(
-                                            table, position, other, SessionFormat.DEFAULT))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// Does what is owed, and what that leads to.
-    void carryOut(Frame frame) {
-        putOff(frame);
-        if (size() == 0) {
-            return;
-        }
+    private void checkAll(Frame frame) {
         // Keys that were inserted are locked as such first, or their locks would pass for these.
         frame.context().transaction().endStatement();
         List<Gone> checkedLast = new ArrayList<>();
-        DeferredDuties later = frame.context().deferred();
+        DeferredChecks later = frame.context().deferred();
         while (!gone.isEmpty()) {
             Cancellation.check();
             Gone next = gone.remove();
@@ -301,7 +88,7 @@ final class KeyDuties {
             }
         }
         gone.addAll(checkedLast);
-        putOff(frame);
+        defer(frame);
         while (!gone.isEmpty()) {
             Cancellation.check();
             handle(gone.remove(), Action.NO_ACTION, frame);
@@ -311,19 +98,7 @@ final class KeyDuties {
         lookForDuplicates(frame);
     }
 
-    /// Leaves to the transaction what may wait.
-    private void putOff(Frame frame) {
-        DeferredDuties later = frame.context().deferred();
-        if (later != null) {
-            later.takeFrom(gone, OWED_MAX);
-            later.takeFrom(referring, OWED_MAX);
-            later.takeFrom(distinct, OWED_MAX);
-        }
-    }
-
-    /// Looks up what new rows refer to outside their own table; the rest waits.
-    void lookUpInOtherTables(Frame frame) {
-        putOff(frame);
+    private void lookUpInOtherTables(Frame frame) {
         List<Referring> own = new ArrayList<>();
         List<Referring> others = new ArrayList<>();
         for (Referring each : referring) {
@@ -339,10 +114,6 @@ final class KeyDuties {
         referring.addAll(own);
     }
 
-    int size() {
-        return referring.size() + gone.size() + distinct.size();
-    }
-
     private void handle(Gone change, Action action, Frame frame) {
         TableKeys.Dependent dependent = change.dependent();
 
@@ -356,7 +127,7 @@ final class KeyDuties {
             return;
         }
         @Nullable Object[] values = values(change.oldRow(), dependent.referenced());
-        Operator rows = Operators.create(dependent.rows(), frame.statement().invoke(values));
+        Operator rows = frame.statement().invoke(values).operator(dependent.rows());
         int width = dependent.table().rows().table().columns().size();
         boolean stillReferring = false;
         try (TargetRows targets = TargetRows.read(rows, width, frame)) {
@@ -413,7 +184,7 @@ final class KeyDuties {
             writer.removeOld(key, oldRow, newKey, newRow);
             writer.writeNew(key, oldRow, newKey, newRow);
             stillReferring |=
-                    !differ(
+                    !ConstraintChecks.differ(
                             dependent.table().rows().table(),
                             oldRow,
                             newRow,
@@ -439,7 +210,7 @@ final class KeyDuties {
             row[position] =
                     switch (action) {
                         case SET_DEFAULT ->
-                                dependent.defaults().get(i).evaluate(frame, Evaluator.NO_ROW);
+                                frame.evaluate(dependent.defaults().get(i), Evaluator.NO_ROW);
                         case CASCADE ->
                                 newParent == null
                                         ? null
@@ -449,7 +220,7 @@ final class KeyDuties {
                                                 frame);
                         case SET_NULL, NO_ACTION, RESTRICT -> null;
                     };
-            dependent.domainChecks().get(i).evaluate(frame, row);
+            frame.evaluate(dependent.domainChecks().get(i), row);
         }
     }
 
@@ -562,7 +333,7 @@ final class KeyDuties {
         TableRows rows = row.table().rows();
         ByteSlice value = transaction.get(row.rowKey());
         return value != null
-                && !differ(
+                && !ConstraintChecks.differ(
                         rows.table(),
                         rows.decode(row.rowKey(), value),
                         row.row(),
@@ -573,27 +344,12 @@ final class KeyDuties {
         TableDescriptor table = row.table().rows().table();
         int[] positions =
                 row.reference().key().columnIds().stream().mapToInt(table::positionOf).toArray();
-        return violation(row.table(), row.reference())
+        return ConstraintChecks.violation(row.table(), row.reference())
                 .withDetail(
                         keyText(table, positions, row.row(), frame)
                                 + " is not present in table \""
                                 + row.reference().referenced().table().name()
                                 + "\".");
-    }
-
-    private static QuorateException violation(
-            PlanNode.ChangedTable changed, TableKeys.Reference reference) {
-        TableDescriptor table = changed.rows().table();
-        return new QuorateException(
-                        ErrorCode.FOREIGN_KEY_VIOLATION,
-                        "insert or update on table \""
-                                + table.name()
-                                + "\" violates foreign key constraint \""
-                                + reference.key().name()
-                                + "\"")
-                .withObject(
-                        ErrorObject.ofConstraint(
-                                table.schema(), table.name(), reference.key().name()));
     }
 
     private static QuorateException stillReferenced(Gone change, Frame frame) {

@@ -15,12 +15,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction owes to its deferred constraints, and which those are. Owed since a statement, looked
-/// into when the transaction commits or SET CONSTRAINTS … IMMEDIATE asks for it; by then rows may have
-/// changed again, and only what is left of them counts. For one thread.
-public final class DeferredDuties {
+/// A transaction's pending checks of deferred constraints, and which constraints are deferred. The checks run
+/// at commit or at SET CONSTRAINTS … IMMEDIATE, against the rows as they are then. For one thread.
+public final class DeferredChecks {
     /// Marks share a prefix of this list, so checks are removed by replacing it.
-    private List<KeyDuties.Duty> owed = new ArrayList<>();
+    private List<ConstraintChecks.Pending> pending = new ArrayList<>();
 
     /// The keys of the referring rows among the first `indexed` pending checks.
     private final Set<ByteSlice> referringKeys = new TreeSet<>();
@@ -33,24 +32,24 @@ public final class DeferredDuties {
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
 
-    /// What was owed and said at one moment.
+    /// The pending checks and constraint modes at a savepoint.
     public static final class Mark {
-        private final List<KeyDuties.Duty> owed;
+        private final List<ConstraintChecks.Pending> pending;
         private final int count;
         private final long bytes;
         private final @Nullable Boolean allDeferred;
         private final Map<Long, Boolean> deferred;
 
-        private Mark(DeferredDuties of) {
-            owed = of.owed;
-            count = owed.size();
+        private Mark(DeferredChecks of) {
+            pending = of.pending;
+            count = pending.size();
             bytes = of.memory.bytes();
             allDeferred = of.allDeferred;
             deferred = of.deferred;
         }
     }
 
-    public DeferredDuties(MemoryAccount account) {
+    public DeferredChecks(MemoryAccount account) {
         memory = account.open("the queue of deferred constraint checks");
     }
 
@@ -59,23 +58,23 @@ public final class DeferredDuties {
     }
 
     public void rollbackTo(Mark mark) {
-        mark.owed.subList(mark.count, mark.owed.size()).clear();
-        replace(mark.owed);
+        mark.pending.subList(mark.count, mark.pending.size()).clear();
+        replace(mark.pending);
         memory.resize(mark.bytes);
         allDeferred = mark.allDeferred;
         deferred = mark.deferred;
     }
 
-    private void replace(List<KeyDuties.Duty> pending) {
-        owed = pending;
+    private void replace(List<ConstraintChecks.Pending> checks) {
+        pending = checks;
         referringKeys.clear();
         indexed = 0;
     }
 
     /// Whether a foreign key check is pending for the row with this key.
     boolean hasReferringRow(ByteSlice rowKey) {
-        for (; indexed < owed.size(); indexed++) {
-            if (owed.get(indexed) instanceof KeyDuties.Referring row) {
+        for (; indexed < pending.size(); indexed++) {
+            if (pending.get(indexed) instanceof ConstraintChecks.Referring row) {
                 referringKeys.add(row.rowKey());
             }
         }
@@ -91,12 +90,12 @@ public final class DeferredDuties {
     }
 
     public boolean isEmpty() {
-        return owed.isEmpty();
+        return pending.isEmpty();
     }
 
-    /// Whether something is owed for rows of a table.
+    /// Whether checks are pending for rows of a table.
     public boolean concerns(long tableOid) {
-        return owed.stream().anyMatch(duty -> duty.table().rows().table().oid() == tableOid);
+        return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid);
     }
 
     /// SET CONSTRAINTS ALL.
@@ -114,45 +113,55 @@ public final class DeferredDuties {
         deferred = said;
     }
 
-    boolean isDeferred(KeyDuties.Duty duty) {
-        Deferral deferral = duty.deferral();
-        Boolean said = deferred.getOrDefault(duty.constraintOid(), allDeferred);
+    boolean isDeferred(ConstraintChecks.Pending check) {
+        Deferral deferral = check.deferral();
+        Boolean said = deferred.getOrDefault(check.constraintOid(), allDeferred);
         return deferral.isDeferrable()
                 && (said == null ? deferral == Deferral.INITIALLY_DEFERRED : said);
     }
 
-    /// Takes over what may wait.
-    void takeFrom(Collection<? extends KeyDuties.Duty> duties, long countMax) {
-        for (KeyDuties.Duty duty : duties) {
-            if (isDeferred(duty)) {
-                memory.grow(KeyDuties.bytesOf(duty));
+    /// Takes over the statement's checks that are deferred.
+    void takeFrom(ConstraintChecks statement) {
+        takeFrom(statement.gone());
+        takeFrom(statement.referring());
+        takeFrom(statement.distinct());
+    }
+
+    private void takeFrom(Collection<? extends ConstraintChecks.Pending> checks) {
+        for (ConstraintChecks.Pending check : checks) {
+            if (isDeferred(check)) {
+                memory.grow(ConstraintChecks.bytesOf(check));
             }
         }
-        duties.removeIf(duty -> isDeferred(duty) && owed.add(duty));
-        if (owed.size() > countMax) {
+        checks.removeIf(check -> isDeferred(check) && pending.add(check));
+        if (pending.size() > ConstraintChecks.PENDING_MAX) {
             throw new QuorateException(
                             ErrorCode.OUT_OF_MEMORY,
-                            "deferred constraints wait for more than " + countMax + " rows")
+                            "deferred constraints wait for more than "
+                                    + ConstraintChecks.PENDING_MAX
+                                    + " rows")
                     .withHint("Change fewer rows in a transaction, or SET CONSTRAINTS IMMEDIATE.");
         }
     }
 
-    /// Looks into all that is owed; throws what is violated.
-    public void checkAll(ExecutionContext context) {
-        check(owed, context);
+    /// A new queue of all pending checks.
+    ConstraintChecks all() {
+        ConstraintChecks checks = new ConstraintChecks();
+        pending.forEach(checks::add);
+        return checks;
     }
 
-    /// Looks into what is owed to constraints that are not deferred any more.
-    public void checkImmediate(ExecutionContext context) {
-        check(owed.stream().filter(duty -> !isDeferred(duty)).toList(), context);
-        if (!owed.stream().allMatch(this::isDeferred)) {
-            replace(new ArrayList<>(owed.stream().filter(this::isDeferred).toList()));
+    /// A new queue of the checks whose constraints are no longer deferred.
+    ConstraintChecks immediate() {
+        ConstraintChecks checks = new ConstraintChecks();
+        pending.stream().filter(check -> !isDeferred(check)).forEach(checks::add);
+        return checks;
+    }
+
+    /// The [#immediate] checks have passed.
+    void removeImmediate() {
+        if (!pending.stream().allMatch(this::isDeferred)) {
+            replace(new ArrayList<>(pending.stream().filter(this::isDeferred).toList()));
         }
-    }
-
-    private static void check(List<KeyDuties.Duty> duties, ExecutionContext context) {
-        KeyDuties now = new KeyDuties();
-        duties.forEach(now::add);
-        now.carryOut(Frame.ofStatement(new Run(context.withoutDeferral(), now)));
     }
 }

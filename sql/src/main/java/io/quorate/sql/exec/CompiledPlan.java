@@ -1,0 +1,52 @@
+package io.quorate.sql.exec;
+
+import java.util.List;
+import java.util.function.Function;
+
+/// A plan with its expressions compiled. Immutable: the plan cache keeps it, and any number of sessions may
+/// run it at once.
+public final class CompiledPlan {
+    private final PhysicalPlan physical;
+    private final Evaluators evaluators;
+
+    /// Constants that compilation folds count as the plan's memory, so compile right after planning.
+    public CompiledPlan(PhysicalPlan physical) {
+        this.physical = physical;
+        this.evaluators = PlanCompiler.compile(List.of(physical.root()));
+    }
+
+    public PhysicalPlan physical() {
+        return physical;
+    }
+
+    /// Whether its rows can be computed as they are fetched, with no restart.
+    public boolean canStream() {
+        return !physical.writes()
+                || (physical.kind() == PhysicalPlan.Kind.SELECT
+                        && RowRecheck.supportsQuery(physical.root()));
+    }
+
+    /// Begins a run. Nothing is read or written before the first row is asked for.
+    public Execution start(ExecutionContext context) {
+        return start(context, Operators.OF_STATEMENTS);
+    }
+
+    /// Begins a run of one stage of a distributed query.
+    ///
+    /// @param inputs supplies the rows of its [PlanNode.Given] leaves
+    public Execution startStage(ExecutionContext context, Function<RowOrigin, GivenRows> inputs) {
+        return start(context, new Operators(inputs));
+    }
+
+    private Execution start(ExecutionContext context, Operators operators) {
+        Run run =
+                physical.changesInWith()
+                        ? Run.ofSeveralChanges(context, evaluators, operators)
+                        : new Run(context, evaluators, operators, new ConstraintChecks());
+        return new RootExecution(physical.root(), run);
+    }
+
+    Evaluators evaluators() {
+        return evaluators;
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.sql.exec;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+
+/// Runs a transaction's [DeferredChecks], and throws the first violation.
+public final class DeferredChecker {
+    private DeferredChecker() {}
+
+    /// For COMMIT.
+    public static void checkAll(DeferredChecks deferred, ExecutionContext context) {
+        check(deferred.all(), context);
+    }
+
+    /// For SET CONSTRAINTS … IMMEDIATE.
+    public static void checkImmediate(DeferredChecks deferred, ExecutionContext context) {
+        check(deferred.immediate(), context);
+        deferred.removeImmediate();
+    }
+
+    /// The checks come from many plans. Only NO ACTION is deferrable, so all that they run is the search for
+    /// referring rows.
+    private static void check(ConstraintChecks checks, ExecutionContext context) {
+        Set<PlanNode> searches = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<PlanNode> plans =
+                checks.gone().stream()
+                        .map(gone -> gone.dependent().rows())
+                        .filter(searches::add)
+                        .toList();
+        ConstraintChecker.checkStatement(
+                Operators.frame(context.withoutDeferral(), PlanCompiler.compile(plans), checks));
+    }
+}
