@@ -1,8 +1,8 @@
 package io.quorate.sql.algebra;
 
-import io.quorate.sql.type.Datums;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.value.Datums;
 import java.util.HashSet;
 import java.util.List;
 

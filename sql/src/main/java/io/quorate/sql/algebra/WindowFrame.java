@@ -1,6 +1,6 @@
 package io.quorate.sql.algebra;
 
-import io.quorate.sql.function.InRange;
+import io.quorate.sql.function.datetime.InRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

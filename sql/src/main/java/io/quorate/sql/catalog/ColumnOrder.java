@@ -9,7 +9,7 @@ public record ColumnOrder(boolean descending, boolean nullsFirst) {
     private static final int DESCENDING = 1;
     private static final int NULLS_FIRST = 2;
 
-    static ColumnOrder ofOptions(int options) {
+    public static ColumnOrder ofOptions(int options) {
         if ((options & ~(DESCENDING | NULLS_FIRST)) != 0) {
             throw new CorruptBytes("index column options " + options);
         }

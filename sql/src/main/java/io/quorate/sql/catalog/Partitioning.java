@@ -4,7 +4,7 @@ import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

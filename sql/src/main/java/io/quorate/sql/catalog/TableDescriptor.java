@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.statistics.TableStatistics;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public final class TableDraft {
         statistics = table.statistics();
     }
 
-    TableDraft version(int number) {
+    public TableDraft version(int number) {
         version = number;
         return this;
     }
@@ -104,7 +105,7 @@ public final class TableDraft {
         return this;
     }
 
-    TableDraft statistics(@Nullable TableStatistics newStatistics) {
+    public TableDraft statistics(@Nullable TableStatistics newStatistics) {
         statistics = newStatistics;
         return this;
     }

@@ -1,5 +1,14 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.dml.RowRecheck;
+import io.quorate.sql.exec.expression.PlanCompiler;
+import io.quorate.sql.exec.runtime.Evaluators;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.GivenRows;
+import io.quorate.sql.exec.runtime.Run;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.RowOrigin;
 import java.util.List;
 import java.util.function.Function;
 
@@ -33,7 +42,7 @@ public final class CompiledPlan {
 
     /// Begins a run of one stage of a distributed query.
     ///
-    /// @param inputs supplies the rows of its [PlanNode.Given] leaves
+    /// @param inputs supplies the rows of its [io.quorate.sql.plan.PlanNode.Given] leaves
     public Execution startStage(ExecutionContext context, Function<RowOrigin, GivenRows> inputs) {
         return start(context, new Operators(inputs));
     }

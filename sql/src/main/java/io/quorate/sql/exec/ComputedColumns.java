@@ -1,5 +1,11 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.expression.PlanCompiler;
+import io.quorate.sql.exec.runtime.Evaluators;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.PlanNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,11 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.expression.PlanCompiler;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.plan.PlanNode;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;

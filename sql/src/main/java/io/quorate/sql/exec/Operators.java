@@ -1,6 +1,45 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.exec.aggregate.AggregateOperator;
+import io.quorate.sql.exec.aggregate.DistinctOperator;
+import io.quorate.sql.exec.aggregate.FinalAggregateOperator;
+import io.quorate.sql.exec.aggregate.SetOperationOperator;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.dml.DeleteOperator;
+import io.quorate.sql.exec.dml.InsertOperator;
+import io.quorate.sql.exec.dml.LockRowsOperator;
+import io.quorate.sql.exec.dml.MergeOperator;
+import io.quorate.sql.exec.dml.UpdateOperator;
+import io.quorate.sql.exec.dml.UpsertOperator;
+import io.quorate.sql.exec.join.HashJoinOperator;
+import io.quorate.sql.exec.join.LateralJoinOperator;
+import io.quorate.sql.exec.join.LookupJoinOperator;
+import io.quorate.sql.exec.join.NestedLoopOperator;
+import io.quorate.sql.exec.row.CommonOperators;
+import io.quorate.sql.exec.row.RecursiveOperator;
+import io.quorate.sql.exec.row.RowOperators;
+import io.quorate.sql.exec.row.SetOperators;
+import io.quorate.sql.exec.runtime.Evaluators;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.GivenRows;
+import io.quorate.sql.exec.runtime.MeasuredOperator;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.runtime.OperatorFactory;
+import io.quorate.sql.exec.runtime.Run;
+import io.quorate.sql.exec.scan.GatherOperator;
+import io.quorate.sql.exec.scan.GivenOperator;
+import io.quorate.sql.exec.scan.IndexScanOperator;
+import io.quorate.sql.exec.scan.StagedOperator;
+import io.quorate.sql.exec.scan.TableScanOperator;
+import io.quorate.sql.exec.scan.ViewScanOperator;
+import io.quorate.sql.exec.sort.SortOperator;
+import io.quorate.sql.exec.sort.TopRowsOperator;
+import io.quorate.sql.exec.window.WindowOperator;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.RowOrigin;
+import io.quorate.sql.plan.explain.Meter;
 import java.util.function.Function;
 
 /// Creates the operator for each kind of plan node.

@@ -2,6 +2,11 @@ package io.quorate.sql.exec;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
 
 /// An INSERT run once per row of COPY, which is one statement all the same: what its rows refer to is
 /// looked for in batches, and where they refer to each other, at the end. For one thread.

@@ -1,6 +1,15 @@
 package io.quorate.sql.exec;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.sql.exec.dml.ChangeOperator;
+import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.row.CommonOperators;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.MeasuredOperator;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.runtime.Run;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,13 @@ import io.quorate.common.memory.MemoryPool;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.fragment.FragmentPrograms;
-import io.quorate.sql.fragment.PureContext;
-import io.quorate.sql.fragment.RowFunctions;
-import io.quorate.sql.function.Functions;
+import io.quorate.sql.exec.coprocessor.FragmentPrograms;
+import io.quorate.sql.exec.coprocessor.PureContext;
+import io.quorate.sql.exec.coprocessor.RowFunctions;
+import io.quorate.sql.exec.expression.ExpressionCompiler;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.ValueSize;
 
 /// The expressions of fragments, compiled as those of the gateway.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param output the name of the only OUT parameter, which is what a column of FROM is called; null
 ///     where the function has none or several
 public record Parameters(List<String> names, List<String> defaults, @Nullable String output) {
-    static final Parameters NONE = new Parameters(List.of(), List.of(), null);
+    public static final Parameters NONE = new Parameters(List.of(), List.of(), null);
 
     /// For each argument of a call the parameter it goes to; null where the call does not fit.
     ///

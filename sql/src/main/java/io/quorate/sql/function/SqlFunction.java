@@ -23,7 +23,7 @@ public record SqlFunction(
         implements Routine {
 
     /// Whether it is variadic over arguments of any types, such as `concat`.
-    boolean takesAnyNumber() {
+    public boolean takesAnyNumber() {
         return variadic && argumentTypes.getLast().sameTypeAs(SqlType.ANY);
     }
 

@@ -20,7 +20,7 @@ public enum Volatility {
         return code;
     }
 
-    static Volatility of(String code) {
+    public static Volatility of(String code) {
         return switch (code) {
             case "i" -> IMMUTABLE;
             case "s" -> STABLE;

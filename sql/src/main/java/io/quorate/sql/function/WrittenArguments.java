@@ -19,12 +19,12 @@ public record WrittenArguments(
         return new WrittenArguments(types, List.of(), false);
     }
 
-    boolean hasNames() {
+    public boolean hasNames() {
         return names.stream().anyMatch(Objects::nonNull);
     }
 
     /// As errors show them: `integer, days => integer`.
-    String describe() {
+    public String describe() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < types.size(); i++) {
             text.append(i == 0 ? "" : ", ");

@@ -11,7 +11,7 @@ import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.encoding.TypeText;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.StringJoiner;

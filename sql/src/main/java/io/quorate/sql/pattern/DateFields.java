@@ -3,7 +3,7 @@ package io.quorate.sql.pattern;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DateField.Calendar;
-import io.quorate.sql.type.DateTimes;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.time.LocalDate;
 import java.time.Year;
 import java.time.ZoneId;

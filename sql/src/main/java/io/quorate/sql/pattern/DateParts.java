@@ -1,8 +1,8 @@
 package io.quorate.sql.pattern;
 
-import io.quorate.sql.type.DateTimes;
-import io.quorate.sql.type.Interval;
-import io.quorate.sql.type.Zones;
+import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.Zones;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.ZoneId;

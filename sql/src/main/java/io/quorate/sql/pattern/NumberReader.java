@@ -5,11 +5,11 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.NumberPattern.Element;
 import io.quorate.sql.pattern.NumberPattern.Mark;
 import io.quorate.sql.pattern.NumberPattern.Sign;
-import io.quorate.sql.type.Numeric;
-import io.quorate.sql.type.NumericMath;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypmodCoercion;
 import io.quorate.sql.type.Typmods;
+import io.quorate.sql.type.encoding.TypmodCoercion;
+import io.quorate.sql.type.numeric.Numeric;
+import io.quorate.sql.type.numeric.NumericMath;
 import java.math.BigDecimal;
 
 /// `to_number`: each mark of the pattern takes what it stands for out of the text, if it is there.

@@ -5,7 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.NumberPattern.Element;
 import io.quorate.sql.pattern.NumberPattern.Mark;
 import io.quorate.sql.pattern.NumberPattern.Sign;
-import io.quorate.sql.type.Numeric;
+import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

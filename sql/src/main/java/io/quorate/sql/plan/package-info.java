@@ -1,10 +1,8 @@
-/// From meaning to a way of carrying it out. [Planner] is the door; Apache Calcite lives here and
-/// nowhere else, and nothing of it is in the [io.quorate.sql.exec.PhysicalPlan] that comes out.
+/// The physical plan, as immutable data: the optimizer's output and the executor's input. It depends on
+/// neither.
 ///
-/// In order: [Unnesting] turns EXISTS and IN conditions into joins; [ToCalcite] shows the relation
-/// to Calcite, whose rules move filters and projections ([LogicalRules]); [PhysicalPlanner] reads
-/// the result back and chooses access paths ([AccessPaths]), the order of joins ([JoinOrder]) and
-/// their kinds. Subqueries that stay are plans of their own.
+/// A [PhysicalPlan] is a tree of [PlanNode] records whose expressions are [Scalar]s. A [Fragment] is
+/// the part of a plan that is pushed down to regions.
 @NullMarked
 package io.quorate.sql.plan;
 

@@ -1,8 +1,8 @@
 package io.quorate.sql.row;
 
-import io.quorate.sql.type.DateTimes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.datetime.DateTimes;
 import java.time.ZoneId;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;

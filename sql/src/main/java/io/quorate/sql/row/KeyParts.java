@@ -5,8 +5,8 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.catalog.ColumnOrder;
-import io.quorate.sql.type.KeyEncoding;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.KeyEncoding;
 import org.jspecify.annotations.Nullable;
 
 /// One column of an index key in the column's order. An ascending part is the value's [KeyEncoding]. A

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.sequence.SequenceCache;
+import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;

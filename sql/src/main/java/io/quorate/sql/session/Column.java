@@ -5,10 +5,10 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeBinary;
 import io.quorate.sql.type.TypeKind;
-import io.quorate.sql.type.TypeText;
 import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.type.encoding.TypeBinary;
+import io.quorate.sql.type.encoding.TypeText;
 import java.nio.charset.StandardCharsets;
 
 /// A result column, written in the session's format.

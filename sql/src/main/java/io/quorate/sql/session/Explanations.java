@@ -3,13 +3,14 @@ package io.quorate.sql.session;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.cache.KnownPlan;
 import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.Meter;
-import io.quorate.sql.exec.PlanJson;
-import io.quorate.sql.exec.PlanPrinter;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.plan.explain.PlanJson;
+import io.quorate.sql.plan.explain.PlanPrinter;
+import io.quorate.sql.session.plancache.CachedPlan;
+import io.quorate.sql.session.service.Services;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -184,13 +185,13 @@ final class Explanations {
                     ? "generic, made for all values"
                     : "custom, made for these values";
         }
-        KnownPlan known = handle.known();
+        CachedPlan known = handle.known();
         if (known == null) {
             return "made anew";
         }
         return switch (known) {
-            case KnownPlan.OfText _ -> "known by its text";
-            case KnownPlan.OfShape _ -> "known by its text without literals";
+            case CachedPlan.OfText _ -> "known by its text";
+            case CachedPlan.OfShape _ -> "known by its text without literals";
         };
     }
 

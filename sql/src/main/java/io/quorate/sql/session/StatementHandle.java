@@ -5,12 +5,13 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session.ScriptStatement;
-import io.quorate.sql.cache.KnownPlan;
-import io.quorate.sql.cache.PlanSpace;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.plancache.CachedPlan;
+import io.quorate.sql.session.plancache.PlanChoice;
+import io.quorate.sql.session.plancache.PlanSpace;
 import io.quorate.sql.type.SqlType;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -28,7 +29,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     private final boolean returnsRows;
     private final List<ResultColumn> columns;
     private final @Nullable Object[] literals;
-    private @Nullable KnownPlan known;
+    private @Nullable CachedPlan known;
     private List<SqlType> parameterTypes = List.of();
 
     // Made when first asked for.
@@ -80,7 +81,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
             SqlSession session,
             String text,
             List<@Nullable SqlType> declaredTypes,
-            KnownPlan known,
+            CachedPlan known,
             @Nullable Object[] literals,
             Schema schema) {
         CompiledPlan plan = known.plan();
@@ -124,7 +125,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
             List<@Nullable SqlType> declaredTypes,
             boolean returnsRows,
             List<ResultColumn> columns,
-            @Nullable KnownPlan known,
+            @Nullable CachedPlan known,
             @Nullable Object[] literals) {
         this.statement = statement;
         this.text = text;
@@ -241,7 +242,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     /// What the plan was found by; null for one that was made for this statement.
-    @Nullable KnownPlan known() {
+    @Nullable CachedPlan known() {
         return known;
     }
 

@@ -18,7 +18,7 @@ import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.ValueEncoding;
+import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -11,8 +11,11 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.parse.lex.Words;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.system.pgcatalog.CatalogNames;
+import io.quorate.sql.system.pgcatalog.Definitions;
+import io.quorate.sql.system.pgcatalog.ObjectIndex;
+import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.type.ObjectNames;
-import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
@@ -116,7 +119,7 @@ record Answers(CatalogNames names, Definitions definitions) {
         };
     }
 
-    /// A record of [RowTypes#KEYWORD].
+    /// A record of [io.quorate.sql.type.RowTypes#KEYWORD].
     private static List<TypedDatum> keyword(Words.Word word) {
         String meaning =
                 switch (word.category()) {

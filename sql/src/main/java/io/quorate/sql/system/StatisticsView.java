@@ -1,14 +1,19 @@
 package io.quorate.sql.system;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.ColumnStatistics;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TableStatistics;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.system.pgcatalog.CatalogNames;
+import io.quorate.sql.system.pgcatalog.Contents;
+import io.quorate.sql.system.pgcatalog.ObjectIndex;
+import io.quorate.sql.system.pgcatalog.RoutineNames;
+import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
 
 /// pg_stats: what ANALYZE found out about columns.

@@ -26,7 +26,7 @@ public final class BitString implements Comparable<BitString> {
     }
 
     /// @param bytes as many as the bits need; what lies behind the last bit is taken as zero
-    static BitString of(int length, byte[] bytes) {
+    public static BitString of(int length, byte[] bytes) {
         Check.that(
                 bytes.length == bytesOf(length), "%s bits are not %s bytes", length, bytes.length);
         byte[] own = bytes.clone();
@@ -37,7 +37,7 @@ public final class BitString implements Comparable<BitString> {
         return new BitString(length, own);
     }
 
-    static int bytesOf(int length) {
+    public static int bytesOf(int length) {
         return (length + Byte.SIZE - 1) / Byte.SIZE;
     }
 
@@ -73,7 +73,7 @@ public final class BitString implements Comparable<BitString> {
     }
 
     /// The lowest bits of a number; a longer string begins with copies of the number's sign.
-    static BitString ofNumber(long value, int length) {
+    public static BitString ofNumber(long value, int length) {
         byte[] bytes = new byte[bytesOf(length)];
         for (int i = 0; i < length; i++) {
             long bit = value >> Math.min(length - 1 - i, Long.SIZE - 1) & 1;
@@ -83,7 +83,7 @@ public final class BitString implements Comparable<BitString> {
     }
 
     /// The number that the bits write; of 64 bits the first is the sign. There are no more.
-    long toNumber() {
+    public long toNumber() {
         long value = 0;
         for (int i = 0; i < length; i++) {
             value = value << 1 | get(i);
@@ -96,7 +96,7 @@ public final class BitString implements Comparable<BitString> {
     }
 
     /// A copy.
-    byte[] toBytes() {
+    public byte[] toBytes() {
         return bytes.clone();
     }
 

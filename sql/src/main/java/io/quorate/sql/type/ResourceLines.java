@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The data files of this package.
-final class ResourceLines {
+public final class ResourceLines {
     private ResourceLines() {}
 
     /// The lines that are no comments.
-    static List<String> of(String resource) {
+    public static List<String> of(String resource) {
         try (InputStream in = ResourceLines.class.getResourceAsStream(resource)) {
             byte[] bytes = Check.present(in, "the jar holds its resources").readAllBytes();
             return new String(bytes, StandardCharsets.UTF_8)

@@ -163,7 +163,7 @@ public final class SqlArray {
         return lengths;
     }
 
-    int[] lowerBounds() {
+    public int[] lowerBounds() {
         return lowerBounds;
     }
 

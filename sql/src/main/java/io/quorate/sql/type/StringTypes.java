@@ -3,14 +3,14 @@ package io.quorate.sql.type;
 import java.nio.charset.StandardCharsets;
 
 /// The rules in which the string types differ. Lengths are counted in characters (code points).
-final class StringTypes {
+public final class StringTypes {
     static final int NAME_BYTES_MAX = 63;
 
     private StringTypes() {}
 
     /// At most `n` characters; blanks beyond are dropped, anything else beyond is 22001 unless the
     /// cast is explicit.
-    static String fitVarchar(SqlType type, String value, boolean explicit) {
+    public static String fitVarchar(SqlType type, String value, boolean explicit) {
         if (type.typmod() < 0) {
             return value;
         }
@@ -18,7 +18,7 @@ final class StringTypes {
     }
 
     /// Exactly `n` characters, padded with blanks.
-    static String fitBpchar(SqlType type, String value, boolean explicit) {
+    public static String fitBpchar(SqlType type, String value, boolean explicit) {
         if (type.typmod() < 0) {
             return value;
         }
@@ -42,7 +42,7 @@ final class StringTypes {
         return value.substring(0, end);
     }
 
-    static String trimBpchar(String value) {
+    public static String trimBpchar(String value) {
         int end = value.length();
         while (end > 0 && value.charAt(end - 1) == ' ') {
             end--;
@@ -51,7 +51,7 @@ final class StringTypes {
     }
 
     /// A name keeps its first 63 bytes, whole characters only.
-    static String fitName(String value) {
+    public static String fitName(String value) {
         if (value.length() * 3L <= NAME_BYTES_MAX) {
             return value;
         }
@@ -67,7 +67,7 @@ final class StringTypes {
     }
 
     /// `"char"` keeps the first character, or the byte that three octal digits name.
-    static String fitChar(String value) {
+    public static String fitChar(String value) {
         if (value.matches("\\\\[0-3][0-7][0-7]")) {
             char named = (char) Integer.parseInt(value.substring(1), 8);
             return named == 0 ? "" : String.valueOf(named);
@@ -76,7 +76,7 @@ final class StringTypes {
     }
 
     /// By code point, the order of UTF-8 bytes; `String.compareTo` differs above U+FFFF.
-    static int compare(String left, String right) {
+    public static int compare(String left, String right) {
         int length = Math.min(left.length(), right.length());
         for (int i = 0; i < length; i++) {
             char a = left.charAt(i);

@@ -4,10 +4,10 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 
 /// The mistakes that several conversions share, in PostgreSQL's words.
-final class TypeErrors {
+public final class TypeErrors {
     private TypeErrors() {}
 
-    static QuorateException invalidSyntax(SqlType type, String text) {
+    public static QuorateException invalidSyntax(SqlType type, String text) {
         return invalidSyntax(type.withTypmod(Typmods.NONE).format(), text);
     }
 
@@ -17,14 +17,14 @@ final class TypeErrors {
                 "invalid input syntax for type " + typeName + ": \"" + text + "\"");
     }
 
-    static QuorateException valueOutOfRange(SqlType type, String text) {
+    public static QuorateException valueOutOfRange(SqlType type, String text) {
         return new QuorateException(
                 ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE,
                 "value \"" + text + "\" is out of range for type " + type.format());
     }
 
     /// The result of a computation does not fit.
-    static QuorateException outOfRange(SqlType type) {
+    public static QuorateException outOfRange(SqlType type) {
         return new QuorateException(
                 ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE,
                 type.withTypmod(Typmods.NONE).format() + " out of range");
@@ -35,19 +35,19 @@ final class TypeErrors {
                 ErrorCode.STRING_DATA_RIGHT_TRUNCATION, "value too long for type " + type.format());
     }
 
-    static QuorateException invalidBinary(String message) {
+    public static QuorateException invalidBinary(String message) {
         return new QuorateException(ErrorCode.INVALID_BINARY_REPRESENTATION, message);
     }
 
-    static QuorateException dateTimeOverflow(String message) {
+    public static QuorateException dateTimeOverflow(String message) {
         return new QuorateException(ErrorCode.DATETIME_FIELD_OVERFLOW, message);
     }
 
-    static QuorateException invalidParameter(String message) {
+    public static QuorateException invalidParameter(String message) {
         return new QuorateException(ErrorCode.INVALID_PARAMETER_VALUE, message);
     }
 
-    static QuorateException unsupported(String message) {
+    public static QuorateException unsupported(String message) {
         return new QuorateException(ErrorCode.FEATURE_NOT_SUPPORTED, message);
     }
 }

@@ -7,22 +7,22 @@ import io.quorate.common.codec.ByteWriter;
 /// other types. Such types are of the kind [TypeKind#CUSTOM].
 ///
 /// @param <V> the Java class of the values
-abstract class ValueForm<V> {
+public abstract class ValueForm<V> {
     /// 22P02 where the text is none of a value.
-    abstract V parse(String text);
+    public abstract V parse(String text);
 
-    abstract String format(V value);
+    public abstract String format(V value);
 
     /// The binary form, on the wire as in rows.
-    abstract void write(V value, ByteWriter out);
+    public abstract void write(V value, ByteWriter out);
 
     /// 22P03 where the bytes are none of a value.
-    abstract V read(ByteReader in);
+    public abstract V read(ByteReader in);
 
     /// In the order of the values, and so that no key is the beginning of another.
-    abstract void writeKey(V value, ByteWriter out);
+    public abstract void writeKey(V value, ByteWriter out);
 
-    abstract V readKey(ByteReader in);
+    public abstract V readKey(ByteReader in);
 
-    abstract int compare(V left, V right);
+    public abstract int compare(V left, V right);
 }

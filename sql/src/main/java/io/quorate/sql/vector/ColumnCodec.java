@@ -4,7 +4,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.ValueEncoding;
+import io.quorate.sql.type.encoding.ValueEncoding;
 
 /// Columns as bytes. A column of numbers is the width of its widest one in bytes, whether there are nulls,
 /// which rows are null if so, and the numbers; any other is its values, each behind its length.

@@ -3,7 +3,7 @@ package io.quorate.sql.vector;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.ValueEncoding;
+import io.quorate.sql.type.encoding.ValueEncoding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -84,7 +84,7 @@ final class Expressions {
 
     private static List<Form> forms() {
         List<Form> forms = new ArrayList<>();
-        for (String[] row : rows("/io/quorate/sql/function/functions.tsv")) {
+        for (String[] row : rows("/io/quorate/sql/function/resolve/functions.tsv")) {
             List<String> types = row[2].equals("-") ? List.of() : List.of(row[2].split(","));
             boolean plain = row[3].equals("f") && row[7].equals("f") && !row[6].equals("v");
             if (plain && !row[1].startsWith("pg_") && !LEFT_OUT.contains(row[1]) && known(types)) {
@@ -92,7 +92,7 @@ final class Expressions {
                 forms.add(new Form(row[1] + "(" + String.join(", ", operands) + ")", row[4]));
             }
         }
-        for (String[] row : rows("/io/quorate/sql/function/operators.tsv")) {
+        for (String[] row : rows("/io/quorate/sql/function/resolve/operators.tsv")) {
             boolean prefix = row[2].equals("-");
             if (known(prefix ? List.of(row[3]) : List.of(row[2], row[3]))) {
                 String left = prefix ? "" : operand(row[2]) + " ";

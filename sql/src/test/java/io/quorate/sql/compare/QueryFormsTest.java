@@ -3,9 +3,9 @@ package io.quorate.sql.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.QuorateSql;
-import io.quorate.sql.plan.Planner;
-import io.quorate.sql.plan.PlannerRule;
-import io.quorate.sql.plan.Statistics;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.PlannerRule;
+import io.quorate.sql.optimize.Statistics;
 import io.quorate.sql.script.LoneNode;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -2,12 +2,13 @@ package io.quorate.sql.function;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.CastContext;
-import io.quorate.sql.type.Casts;
 import io.quorate.sql.type.Coercion;
-import io.quorate.sql.type.Numeric;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
+import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,11 +3,12 @@ package io.quorate.sql.function;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeNames;
-import io.quorate.sql.type.TypeText;
+import io.quorate.sql.type.encoding.TypeText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.quorate.sql.query;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.bind.TypeBinder;
+import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;

@@ -2,9 +2,9 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sql.catalog.CatalogStore;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;

@@ -6,7 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
-import io.quorate.sql.plan.Planner;
+import io.quorate.sql.optimize.Planner;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.List;
 import java.util.Map;

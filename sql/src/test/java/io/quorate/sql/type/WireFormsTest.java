@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.encoding.TypeBinary;
+import io.quorate.sql.type.encoding.TypeText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

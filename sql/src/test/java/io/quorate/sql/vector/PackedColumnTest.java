@@ -2,8 +2,8 @@ package io.quorate.sql.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sql.type.Numeric;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.util.Random;
 import java.util.function.IntFunction;

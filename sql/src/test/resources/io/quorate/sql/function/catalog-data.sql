@@ -2,7 +2,7 @@
 -- rows whose implementation is registered. Run, in the folder of the data files, after adding
 -- implementations (their names come from PrintImplementations, one per line: kind, tab, name):
 --
---   java ... io.quorate.sql.function.PrintImplementations > /tmp/implementations.tsv
+--   java ... io.quorate.sql.function.resolve.PrintImplementations > /tmp/implementations.tsv
 --   psql -Atq -v names=/tmp/implementations.tsv -f catalog-data.sql
 --
 -- An implementation is known by pg_proc.prosrc, or, of functions written in SQL, by its name and

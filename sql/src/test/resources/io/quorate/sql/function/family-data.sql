@@ -2,7 +2,7 @@
 -- catalog, as catalog-data.sql does for the types that it names: the rows with one of the given types whose
 -- implementation is registered. Run in the folder of the data files, in a database without types of its own:
 --
---   java ... io.quorate.sql.function.PrintImplementations > /tmp/implementations.tsv
+--   java ... io.quorate.sql.function.resolve.PrintImplementations > /tmp/implementations.tsv
 --   psql -Atq -v names=/tmp/implementations.tsv -v family=range \
 --     -v types="'anyrange', 'anymultirange', ..." -f family-data.sql
 \pset fieldsep '\t'

@@ -4,10 +4,10 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
-import io.quorate.sql.spill.HeldRows;
-import io.quorate.sql.spill.RowSource;
-import io.quorate.sql.spill.Workspace;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

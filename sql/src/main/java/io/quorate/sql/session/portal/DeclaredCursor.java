@@ -3,9 +3,9 @@ package io.quorate.sql.session.portal;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
-import io.quorate.sql.spill.HeldRows;
-import io.quorate.sql.spill.Workspace;
 import org.jspecify.annotations.Nullable;
 
 /// A cursor made by DECLARE. It computes rows as they are fetched. A scrollable one also keeps them, in

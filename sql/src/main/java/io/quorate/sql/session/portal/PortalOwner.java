@@ -1,7 +1,7 @@
 package io.quorate.sql.session.portal;
 
 import io.quorate.sql.api.Prepared;
-import io.quorate.sql.spill.Workspace;
+import io.quorate.sql.exec.spill.Workspace;
 import org.jspecify.annotations.Nullable;
 
 /// What a named portal needs from its session.

@@ -1,11 +1,11 @@
 package io.quorate.sql.session.setting;
 
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.plan.StageChoice;
+import io.quorate.sql.optimize.StageChoice;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SessionFormat.IntervalStyle;
-import io.quorate.sql.type.Zones;
+import io.quorate.sql.type.datetime.Zones;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;

@@ -8,7 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.session.setting.SettingDefinition.Effect;
 import io.quorate.sql.session.setting.ValueRule.Input;
-import io.quorate.sql.type.Zones;
+import io.quorate.sql.type.datetime.Zones;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

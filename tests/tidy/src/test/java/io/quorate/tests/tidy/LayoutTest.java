@@ -24,7 +24,7 @@ class LayoutTest {
     /// Third-party packages and the only packages of ours that may use them.
     private static final Map<String, List<String>> THIRD_PARTY =
             Map.of(
-                    "org.apache.calcite", List.of("io.quorate.sql.plan"),
+                    "org.apache.calcite", List.of("io.quorate.sql.optimize"),
                     "org.rocksdb", List.of("io.quorate.region.engine"),
                     "io.netty", List.of("io.quorate.pgwire", "io.quorate.server.net"),
                     "picocli", List.of("io.quorate.server.cli"),
@@ -98,6 +98,26 @@ class LayoutTest {
             }
         }
         assertThat(cyclic).isEmpty();
+    }
+
+    @Test
+    void thePlanSeparatesOptimizerAndExecutor() {
+        Set<String> wrong = new TreeSet<>();
+        forEachOwnDependency((from, to) -> {
+            boolean toExecutor = isInSql(to, "exec");
+            boolean toOptimizer = isInSql(to, "optimize");
+            boolean foldsConstants = to.getSimpleName().equals("Folding");
+            if ((isInSql(from, "plan") && (toExecutor || toOptimizer))
+                    || (isInSql(from, "optimize") && toExecutor && !foldsConstants)
+                    || (isInSql(from, "exec") && toOptimizer)) {
+                wrong.add(from.getName() + " -> " + to.getName());
+            }
+        });
+        assertThat(wrong).isEmpty();
+    }
+
+    private static boolean isInSql(JavaClass type, String stage) {
+        return type.getName().startsWith(OWN + "sql." + stage + ".");
     }
 
     @Test

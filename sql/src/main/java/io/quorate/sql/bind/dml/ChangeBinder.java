@@ -1,0 +1,130 @@
+package io.quorate.sql.bind.dml;
+
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.BoundStatement.BoundDelete;
+import io.quorate.sql.algebra.BoundStatement.BoundUpdate;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.query.CommonTables;
+import io.quorate.sql.bind.query.ExpressionBinder;
+import io.quorate.sql.bind.query.FromBinder;
+import io.quorate.sql.bind.query.QueryBinder;
+import io.quorate.sql.bind.query.Selection;
+import io.quorate.sql.bind.query.Selection.Output;
+import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.With;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds UPDATE and DELETE: the rows they are about, and what becomes of them.
+public final class ChangeBinder {
+    private final Binding binding;
+    private final QueryBinder queries;
+    private final Scope outer;
+    private final boolean whole;
+
+    public ChangeBinder(Binding binding) {
+        this(binding, Scope.empty(new Closure(), List.of()), true);
+    }
+
+    /// For a change in WITH.
+    ///
+    /// @param outer with the common tables before it
+    public ChangeBinder(Binding binding, Scope outer) {
+        this(binding, outer, false);
+    }
+
+    private ChangeBinder(Binding binding, Scope outer, boolean whole) {
+        this.outer = outer;
+        this.whole = whole;
+        this.binding = binding;
+        this.queries = new QueryBinder(binding);
+    }
+
+    /// The rows to change: the table's columns, the key, then what FROM or USING adds.
+    private record Source(Target target, Rel rel, Scope scope, CommonTables commonTables) {
+        TableDescriptor table() {
+            return target.table();
+        }
+    }
+
+    public BoundUpdate bind(DataStatement.Update update) {
+        Source source =
+                source(
+                        update.with(),
+                        update.table(),
+                        update.from(),
+                        update.where(),
+                        Target.Verb.UPDATE);
+        List<Assignment> assignments =
+                new Assignments(binding, source.target(), source.scope())
+                        .bind(update.assignments());
+        List<Output> returning = returning(update.returning(), source);
+        return new BoundUpdate(
+                source.commonTables().ofWholeChange(),
+                source.table(),
+                source.commonTables().aroundSource(source.rel()),
+                assignments,
+                ReachedTables.from(binding, source.target(), true),
+                !update.returning().isEmpty(),
+                returning.stream().map(Output::expr).toList(),
+                returning.stream().map(Output::column).toList(),
+                whole ? binding.parameters().finished() : List.of());
+    }
+
+    public BoundDelete bind(DataStatement.Delete delete) {
+        Source source =
+                source(
+                        delete.with(),
+                        delete.table(),
+                        delete.using(),
+                        delete.where(),
+                        Target.Verb.DELETE);
+        List<Output> returning = returning(delete.returning(), source);
+        return new BoundDelete(
+                source.commonTables().ofWholeChange(),
+                source.table(),
+                source.commonTables().aroundSource(source.rel()),
+                ReachedTables.from(binding, source.target(), true),
+                !delete.returning().isEmpty(),
+                returning.stream().map(Output::expr).toList(),
+                returning.stream().map(Output::column).toList(),
+                whole ? binding.parameters().finished() : List.of());
+    }
+
+    private Source source(
+            @Nullable With with,
+            TableExpression.TableReference target,
+            List<TableExpression> others,
+            @Nullable Expression where,
+            Target.Verb verb) {
+        Target changed = Targets.of(binding, queries, target.name(), verb);
+        CommonTables commonTables = new CommonTables(binding, queries, outer);
+        Scope base = commonTables.define(with);
+        FromBinder from = new FromBinder(binding, queries, false);
+        FromBinder.Item item = from.bind(changed.item(from, target.alias(), true), others, base);
+        Scope scope = item.scope(base);
+        Rel rel = item.rel();
+        if (where != null) {
+            Expr condition =
+                    new ExpressionBinder(binding, scope, Place.WHERE).bindCondition(where, "WHERE");
+            rel = new Rel.Filter(rel, condition);
+        }
+        commonTables.sourceBound();
+        return new Source(changed, rel, scope, commonTables);
+    }
+
+    private List<Output> returning(List<Query.SelectItem> items, Source source) {
+        return Selection.bind(
+                items, new ExpressionBinder(binding, source.scope(), Place.RETURNING), true);
+    }
+}

@@ -1,0 +1,201 @@
+package io.quorate.sql.bind.dml;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.BoundStatement.BoundConflict;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Implication;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.bind.query.ExpressionBinder;
+import io.quorate.sql.bind.query.FromBinder;
+import io.quorate.sql.bind.query.QueryBinder;
+import io.quorate.sql.bind.query.TableExpressions;
+import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.DataStatement.ConflictTarget;
+import io.quorate.sql.parse.ast.DataStatement.OnConflict;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.SortItem;
+import io.quorate.sql.parse.ast.TableExpression.TableAlias;
+import io.quorate.sql.parse.ast.TableStatement.IndexElement;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Binds ON CONFLICT: which unique indexes decide, and what happens to the row that is there.
+final class ConflictBinder {
+    private final Binding binding;
+    private final QueryBinder queries;
+    private final Target changed;
+    private final TableDescriptor table;
+    private final Scope base;
+
+    /// @param base with the common tables of the INSERT
+    ConflictBinder(Binding binding, QueryBinder queries, Target target, Scope base) {
+        this.base = base;
+        this.binding = binding;
+        this.queries = queries;
+        this.changed = target;
+        this.table = target.table();
+    }
+
+    /// Null without ON CONFLICT.
+    @Nullable BoundConflict bind(DataStatement.Insert insert) {
+        OnConflict clause = insert.onConflict();
+        if (clause == null) {
+            return null;
+        }
+        ConflictTarget target = clause.target();
+        if (target == null && !clause.doNothing()) {
+            throw Errors.error(
+                            ErrorCode.SYNTAX_ERROR,
+                            "ON CONFLICT DO UPDATE requires inference specification or constraint"
+                                    + " name",
+                            clause.position())
+                    .withHint("For example, ON CONFLICT (column_name).");
+        }
+        List<IndexDescriptor> arbiters =
+                switch (target) {
+                    case null -> uniqueIndexes();
+                    case ConflictTarget.Columns columns -> inferred(columns);
+                    case ConflictTarget.Constraint constraint -> List.of(named(constraint.name()));
+                };
+        if (arbiters.stream().anyMatch(index -> index.deferral().isDeferrable())) {
+            throw Errors.error(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "ON CONFLICT does not support deferrable unique constraints/exclusion constraints"
+                            + " as arbiters",
+                    0);
+        }
+        if (clause.doNothing()) {
+            return new BoundConflict(arbiters, target != null, false, List.of(), null);
+        }
+        Scope scope = scope(insert, clause);
+        List<Assignment> assignments =
+                new Assignments(binding, changed, scope).bind(clause.assignments());
+        Expression where = clause.where();
+        Expr condition =
+                where == null
+                        ? null
+                        : new ExpressionBinder(binding, scope, Place.WHERE)
+                                .bindCondition(where, "WHERE");
+        return new BoundConflict(arbiters, true, true, assignments, condition);
+    }
+
+    /// The table under its name and, under `excluded`, the row that was to be inserted.
+    private Scope scope(DataStatement.Insert insert, OnConflict clause) {
+        FromBinder from = new FromBinder(binding, queries, false);
+        Name alias = insert.alias();
+        FromBinder.Item there =
+                changed.item(from, alias == null ? null : new TableAlias(alias, List.of()), false);
+        Name excluded = new Name("excluded", clause.position());
+        FromBinder.Item proposed = changed.item(from, new TableAlias(excluded, List.of()), false);
+        return from.joined(JoinKind.INNER, there, proposed, Expr.Constant.TRUE).scope(base);
+    }
+
+    private List<IndexDescriptor> uniqueIndexes() {
+        return table.indexes().stream()
+                .filter(index -> index.isDistinct() && !index.columnIds().isEmpty())
+                .toList();
+    }
+
+    /// The unique indexes over just these columns, in whatever order.
+    private List<IndexDescriptor> inferred(ConflictTarget.Columns target) {
+        Set<Expr> wanted = new HashSet<>();
+        TableExpressions tableExpressions = new TableExpressions(binding);
+        Scope names =
+                changed.item(new FromBinder(binding, queries, false), null, false)
+                        .scope(Scope.empty(new Closure(), List.of()));
+        for (IndexElement element : target.elements()) {
+            refuseOrder(element);
+            wanted.add(tableExpressions.ofIndex(element.expression(), false, names));
+        }
+        Expression where = target.where();
+        List<Expr> given =
+                where == null
+                        ? List.of()
+                        : Exprs.conjuncts(tableExpressions.ofIndex(where, false, names));
+        Map<Integer, Expr> hidden = new HashMap<>();
+        for (Assignment each : tableExpressions.generatedOf(table)) {
+            if (table.columns().get(each.position()).isHidden()) {
+                hidden.put(each.position(), each.value());
+            }
+        }
+        List<IndexDescriptor> found = new ArrayList<>();
+        for (IndexDescriptor index : uniqueIndexes()) {
+            Set<Expr> keys = new HashSet<>();
+            for (int position : table.positionsOf(index)) {
+                SqlType type = table.columns().get(position).type();
+                keys.add(hidden.getOrDefault(position, new Expr.ColumnRef(position, type)));
+            }
+            Expr predicate = hidden.get(table.positionOf(index.predicateId()));
+            if (keys.equals(wanted) && (predicate == null || Implication.holds(given, predicate))) {
+                found.add(index);
+            }
+        }
+        if (found.isEmpty()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    "there is no unique or exclusion constraint matching the ON CONFLICT"
+                            + " specification");
+        }
+        return found;
+    }
+
+    private static void refuseOrder(IndexElement element) {
+        if (element.direction() != SortItem.Direction.DEFAULT) {
+            throw Errors.error(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    "ASC/DESC is not allowed in ON CONFLICT clause",
+                    element.position());
+        }
+        if (element.nulls() != SortItem.Nulls.DEFAULT) {
+            throw Errors.error(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    "NULLS FIRST/LAST is not allowed in ON CONFLICT clause",
+                    element.position());
+        }
+        if (element.collation() != null || element.operatorClass() != null) {
+            throw Errors.unsupported(
+                    "a collation or operator class in ON CONFLICT", element.position());
+        }
+    }
+
+    private IndexDescriptor named(Name name) {
+        for (IndexDescriptor index : table.indexes()) {
+            if (name.text().equals(index.constraint())) {
+                return index;
+            }
+        }
+        for (CheckDescriptor check : table.checks()) {
+            if (check.name().equals(name.text())) {
+                throw new QuorateException(
+                        ErrorCode.WRONG_OBJECT_TYPE,
+                        "constraint in ON CONFLICT clause has no associated index");
+            }
+        }
+        throw new QuorateException(
+                ErrorCode.UNDEFINED_OBJECT,
+                "constraint \""
+                        + name.text()
+                        + "\" for table \""
+                        + table.name()
+                        + "\" does not exist");
+    }
+}

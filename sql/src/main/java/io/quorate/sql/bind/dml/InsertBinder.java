@@ -1,0 +1,300 @@
+package io.quorate.sql.bind.dml;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.BoundStatement.BoundConflict;
+import io.quorate.sql.algebra.BoundStatement.BoundInsert;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.query.CommonTables;
+import io.quorate.sql.bind.query.Domains;
+import io.quorate.sql.bind.query.ExpressionBinder;
+import io.quorate.sql.bind.query.FromBinder;
+import io.quorate.sql.bind.query.QueryBinder;
+import io.quorate.sql.bind.query.Selection;
+import io.quorate.sql.bind.query.Selection.Output;
+import io.quorate.sql.bind.query.SubscriptBinder;
+import io.quorate.sql.bind.query.TableExpressions;
+import io.quorate.sql.bind.query.Target;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds INSERT.
+public final class InsertBinder {
+    private final Binding binding;
+    private final QueryBinder queries;
+    private final Scope outer;
+    private final boolean whole;
+    private final Coercer coercer;
+    private final TableExpressions tableExpressions;
+    private final Domains domains;
+
+    public InsertBinder(Binding binding) {
+        this(binding, Scope.empty(new Closure(), List.of()), true);
+    }
+
+    /// For a change in WITH.
+    ///
+    /// @param outer with the common tables before it
+    public InsertBinder(Binding binding, Scope outer) {
+        this(binding, outer, false);
+    }
+
+    private InsertBinder(Binding binding, Scope outer, boolean whole) {
+        this.outer = outer;
+        this.whole = whole;
+        this.binding = binding;
+        this.queries = new QueryBinder(binding);
+        this.coercer = new Coercer(binding);
+        this.tableExpressions = new TableExpressions(binding);
+        this.domains = new Domains(binding);
+    }
+
+    public BoundInsert bind(DataStatement.Insert insert) {
+        Target target = Targets.of(binding, queries, insert.table(), Target.Verb.INSERT);
+        TableDescriptor table = target.table();
+        CommonTables commonTables = new CommonTables(binding, queries, outer);
+        Scope scope = commonTables.define(insert.with());
+        Query source = insert.source();
+        Rel rows =
+                source == null
+                        ? new Rel.Values(
+                                tableTypes(table),
+                                List.of(
+                                        row(
+                                                insert,
+                                                table,
+                                                new int[0],
+                                                List.of(),
+                                                new ExpressionBinder(
+                                                        binding, outer, Place.VALUES))))
+                        : source.body() instanceof Query.Values values && source.isPlain()
+                                ? new Rel.Values(
+                                        tableTypes(table), values(insert, values, target, scope))
+                                : query(insert, source, target, scope);
+        commonTables.sourceBound();
+        BoundConflict conflict = new ConflictBinder(binding, queries, target, scope).bind(insert);
+        List<Output> returning = returning(insert, target, scope);
+        return new BoundInsert(
+                commonTables.ofWholeChange(),
+                table,
+                commonTables.aroundSource(rows),
+                conflict,
+                ReachedTables.from(binding, target, conflict != null && conflict.updates()),
+                !insert.returning().isEmpty(),
+                returning.stream().map(Output::expr).toList(),
+                returning.stream().map(Output::column).toList(),
+                whole ? binding.parameters().finished() : List.of());
+    }
+
+    /// The only row of an INSERT … VALUES whose values stand over a row of `scope`.
+    List<Expr> row(DataStatement.Insert insert, Target target, Scope scope) {
+        TableDescriptor table = target.table();
+        Query source = insert.source();
+        return source != null && source.body() instanceof Query.Values values
+                ? values(insert, values, target, scope).getFirst()
+                : row(
+                        insert,
+                        table,
+                        new int[0],
+                        List.of(),
+                        new ExpressionBinder(binding, outer, Place.VALUES));
+    }
+
+    private static List<SqlType> tableTypes(TableDescriptor table) {
+        return table.columns().stream().map(ColumnDescriptor::type).toList();
+    }
+
+    /// The positions of the columns that values are given for.
+    ///
+    /// @param given how many values there are
+    private static int[] targets(DataStatement.Insert insert, Target target, int given) {
+        List<Integer> positions = new ArrayList<>();
+        if (insert.columns().isEmpty()) {
+            for (int i = 0; i < Math.min(given, target.columns().size()); i++) {
+                positions.add(target.position(i, Target.Verb.INSERT, insert.position()));
+            }
+        }
+        for (DataStatement.Target written : insert.columns()) {
+            int position =
+                    target.position(
+                            target.ordinal(written), Target.Verb.INSERT, written.position());
+            if (written.accessors().isEmpty() && positions.contains(position)) {
+                throw Errors.error(
+                        ErrorCode.DUPLICATE_COLUMN,
+                        "column \"" + written.column().text() + "\" specified more than once",
+                        written.position());
+            }
+            positions.add(position);
+        }
+        return positions.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    private List<List<Expr>> values(
+            DataStatement.Insert insert, Query.Values values, Target target, Scope scope) {
+        TableDescriptor table = target.table();
+        ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.VALUES);
+        List<List<Expr>> rows = new ArrayList<>();
+        int width = values.rows().getFirst().elements().size();
+        int[] targets = targets(insert, target, width);
+        for (Compound.Row row : values.rows()) {
+            if (row.elements().size() != width) {
+                throw Errors.error(
+                        ErrorCode.SYNTAX_ERROR,
+                        "VALUES lists must all be the same length",
+                        row.elements().getFirst().position());
+            }
+            checkWidth(insert, target, row.elements().stream().map(Expression::position).toList());
+            List<@Nullable Expr> given = new ArrayList<>();
+            for (int i = 0; i < row.elements().size(); i++) {
+                ColumnDescriptor column = table.columns().get(targets[i]);
+                given.add(
+                        isPart(insert, i)
+                                ? expressions.bind(row.elements().get(i))
+                                : value(insert, row.elements().get(i), column, expressions));
+            }
+            rows.add(row(insert, table, targets, given, expressions));
+        }
+        Selection.refuseSets(rows, "VALUES", values.position());
+        return rows;
+    }
+
+    /// Null for the default.
+    private @Nullable Expr value(
+            DataStatement.Insert insert,
+            Expression expression,
+            ColumnDescriptor column,
+            ExpressionBinder expressions) {
+        if (expression instanceof Expression.Default) {
+            return null;
+        }
+        Targets.refuseGenerated(column, insert.overriding(), expression.position());
+        if (column.identity() != Identity.NONE
+                && insert.overriding() == DataStatement.Overriding.USER_VALUE) {
+            return null;
+        }
+        return coercer.toColumn(
+                expressions.bind(expression), column.type(), column.name(), expression.position());
+    }
+
+    private Rel query(DataStatement.Insert insert, Query source, Target target, Scope scope) {
+        TableDescriptor table = target.table();
+        BoundRel bound = queries.bind(source, scope, false);
+        int[] targets = targets(insert, target, bound.columns().size());
+        List<Integer> positions = new ArrayList<>();
+        for (int i = 0; i < bound.columns().size(); i++) {
+            positions.add(source.position());
+        }
+        checkWidth(insert, target, positions);
+        for (int i = 0; i < bound.columns().size(); i++) {
+            Targets.refuseGenerated(
+                    table.columns().get(targets[i]), insert.overriding(), source.position());
+        }
+        Rel rel =
+                bound.coerced(i ->
+                                expr -> {
+                                    if (isPart(insert, i)) {
+                                        return expr;
+                                    }
+                                    ColumnDescriptor column = table.columns().get(targets[i]);
+                                    return coercer.toColumn(
+                                            expr, column.type(), column.name(), source.position());
+                                })
+                        .rel();
+        List<@Nullable Expr> given = new ArrayList<>(BoundRel.references(rel));
+        return new Rel.Project(
+                rel,
+                row(
+                        insert,
+                        table,
+                        targets,
+                        given,
+                        new ExpressionBinder(binding, scope, Place.VALUES)));
+    }
+
+    private static void checkWidth(
+            DataStatement.Insert insert, Target target, List<Integer> positions) {
+        int wanted = insert.columns().isEmpty() ? target.columns().size() : insert.columns().size();
+        if (positions.size() > wanted) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "INSERT has more expressions than target columns",
+                    positions.get(wanted));
+        }
+        if (!insert.columns().isEmpty() && positions.size() < wanted) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "INSERT has more target columns than expressions",
+                    insert.columns().get(positions.size()).position());
+        }
+    }
+
+    /// Whether a value is for a part of its column only.
+    private static boolean isPart(DataStatement.Insert insert, int index) {
+        return index < insert.columns().size()
+                && !insert.columns().get(index).accessors().isEmpty();
+    }
+
+    /// A whole row: the given values, and defaults for the other columns.
+    private List<Expr> row(
+            DataStatement.Insert insert,
+            TableDescriptor table,
+            int[] targets,
+            List<@Nullable Expr> given,
+            ExpressionBinder expressions) {
+        @Nullable Expr[] row = new Expr[table.columns().size()];
+        for (int i = 0; i < given.size(); i++) {
+            Expr value = given.get(i);
+            Expr before = row[targets[i]];
+            row[targets[i]] =
+                    isPart(insert, i) && value != null
+                            ? new SubscriptBinder(expressions, coercer)
+                                    .assigned(
+                                            before == null
+                                                    ? Expr.Constant.nullOf(
+                                                            table.columns().get(targets[i]).type())
+                                                    : before,
+                                            insert.columns().get(i),
+                                            value)
+                            : value;
+        }
+        List<Expr> complete = new ArrayList<>();
+        for (int i = 0; i < row.length; i++) {
+            Expr value = row[i];
+            ColumnDescriptor column = table.columns().get(i);
+            complete.add(
+                    domains.checked(
+                            value == null ? tableExpressions.defaultOf(column) : value, column));
+        }
+        return complete;
+    }
+
+    private List<Output> returning(DataStatement.Insert insert, Target target, Scope base) {
+        Name alias = insert.alias();
+        FromBinder.Item item =
+                target.item(
+                        new FromBinder(binding, queries, false),
+                        alias == null ? null : new TableExpression.TableAlias(alias, List.of()),
+                        false);
+        Scope scope = item.scope(base);
+        return Selection.bind(
+                insert.returning(), new ExpressionBinder(binding, scope, Place.RETURNING), true);
+    }
+}

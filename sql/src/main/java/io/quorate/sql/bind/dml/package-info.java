@@ -1,0 +1,5 @@
+/// Binds INSERT, UPDATE, DELETE and MERGE.
+@NullMarked
+package io.quorate.sql.bind.dml;
+
+import org.jspecify.annotations.NullMarked;

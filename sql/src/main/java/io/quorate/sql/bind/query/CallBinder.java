@@ -1,0 +1,278 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.AggregateCall;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.OrderedSets;
+import io.quorate.sql.bind.resolve.Sorting;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Grouping;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Windowing;
+import io.quorate.sql.function.Parameters;
+import io.quorate.sql.function.ResolvedAggregate;
+import io.quorate.sql.function.ResolvedFunction;
+import io.quorate.sql.function.ResolvedRoutine;
+import io.quorate.sql.function.ResolvedWindow;
+import io.quorate.sql.function.WrittenArguments;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.SortItem;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds calls of functions and aggregates.
+final class CallBinder {
+    private final ExpressionBinder expressions;
+    private final Coercer coercer;
+
+    CallBinder(ExpressionBinder expressions, Coercer coercer) {
+        this.expressions = expressions;
+        this.coercer = coercer;
+    }
+
+    Expr bind(Expression.FunctionCall call) {
+        refuseUnsupported(call);
+        int position = call.position();
+        OrderedSets.refuseHypothetical(call);
+        // The arguments are bound as those of a function first: only resolution tells.
+        List<Expr> arguments = new ArrayList<>();
+        for (Expression.Argument argument : call.arguments()) {
+            arguments.add(expressions.bind(argument.value()));
+        }
+        for (SortItem item : call.withinGroup()) {
+            arguments.add(expressions.at(Place.AGGREGATE).bind(item.expression()));
+        }
+        WrittenArguments written = written(call, arguments);
+        ResolvedRoutine routine =
+                Errors.at(
+                        position,
+                        () ->
+                                expressions
+                                        .binding()
+                                        .functions()
+                                        .resolve(call.name().last(), written));
+        List<Expr> coerced =
+                routine instanceof ResolvedRoutine.TypeConversion
+                        ? arguments
+                        : coercer.toArguments(
+                                arranged(routine, written, arguments),
+                                routine.argumentTypes(),
+                                position);
+        OrderedSets.check(call, routine);
+        if (call.over() != null) {
+            return new WindowCallBinder(expressions).bind(call, call.over(), routine, coerced);
+        }
+        return switch (routine) {
+            case ResolvedAggregate aggregate -> aggregate(call, aggregate, coerced);
+            case ResolvedWindow window ->
+                    throw Errors.error(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "window function "
+                                    + window.function().name()
+                                    + " requires an OVER clause",
+                            position);
+            case ResolvedFunction function -> {
+                requirePlain(call);
+                if (function.function().returnsSet() && !expressions.place().sets()) {
+                    throw Errors.error(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "set-returning functions are not allowed in "
+                                    + expressions.place().name(),
+                            position);
+                }
+                if (function.resultType().equals(SqlType.RECORD)
+                        && expressions.place() != Place.FROM) {
+                    throw Errors.error(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "could not determine row type for result of "
+                                            + function.function().name(),
+                                    position)
+                            .withHint(
+                                    "Provide a non-null record argument, or call the function in"
+                                            + " the FROM clause using a column definition list.");
+                }
+                yield new Expr.Call(Callee.of(function), coerced);
+            }
+            case ResolvedRoutine.TypeConversion conversion -> {
+                requirePlain(call);
+                yield coercer.to(
+                        arguments.getFirst(),
+                        conversion.resultType(),
+                        CastContext.EXPLICIT,
+                        position);
+            }
+        };
+    }
+
+    private static WrittenArguments written(Expression.FunctionCall call, List<Expr> arguments) {
+        List<@Nullable String> names = new ArrayList<>();
+        boolean named = false;
+        boolean variadic = false;
+        for (Expression.Argument argument : call.arguments()) {
+            if (named && argument.name() == null) {
+                throw Errors.error(
+                        ErrorCode.SYNTAX_ERROR,
+                        "positional argument cannot follow named argument",
+                        argument.position());
+            }
+            if (argument.name() != null && names.contains(argument.name())) {
+                throw Errors.error(
+                        ErrorCode.SYNTAX_ERROR,
+                        "argument name \"" + argument.name() + "\" used more than once",
+                        argument.position());
+            }
+            named |= argument.name() != null;
+            variadic |= argument.variadic();
+            names.add(argument.name());
+        }
+        return new WrittenArguments(
+                arguments.stream().map(Expr::type).toList(), named ? names : List.of(), variadic);
+    }
+
+    /// In the order of the parameters, with the defaults of those left out.
+    private static List<Expr> arranged(
+            ResolvedRoutine routine, WrittenArguments written, List<Expr> arguments) {
+        boolean complete = routine.argumentTypes().size() == arguments.size();
+        if (complete && written.names().isEmpty()
+                || !(routine instanceof ResolvedFunction function)) {
+            return arguments;
+        }
+        int count = function.argumentTypes().size();
+        Parameters parameters = function.function().parameters();
+        List<@Nullable Expr> given = parameters.arranged(written, arguments, count);
+        List<Expr> arranged = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Expr argument = given.get(i);
+            int last = count - parameters.defaults().size();
+            arranged.add(
+                    argument != null
+                            ? argument
+                            : new Expr.Constant(
+                                    parameters.defaults().get(i - last), SqlType.UNKNOWN));
+        }
+        return arranged;
+    }
+
+    private static void refuseUnsupported(Expression.FunctionCall call) {
+        int position = call.position();
+        List<String> schema = call.name().qualifier();
+        boolean known =
+                schema.isEmpty()
+                        || schema.equals(List.of("pg_catalog"))
+                        || schema.equals(List.of("information_schema"))
+                                && call.name().last().startsWith("_pg_");
+        if (!known) {
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_FUNCTION,
+                    "function " + String.join(".", call.name().parts()) + "() does not exist",
+                    position);
+        }
+    }
+
+    /// 42809 for what only aggregates take.
+    static void requirePlain(Expression.FunctionCall call) {
+        String addition =
+                call.distinct()
+                        ? "DISTINCT"
+                        : call.star()
+                                ? call.name().last() + "(*)"
+                                : call.filter() != null
+                                        ? "FILTER"
+                                        : call.orderBy().isEmpty() ? null : "ORDER BY";
+        if (addition != null) {
+            throw Errors.error(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    addition
+                            + " specified, but "
+                            + call.name().last()
+                            + " is not an aggregate function",
+                    call.position());
+        }
+    }
+
+    private Expr aggregate(
+            Expression.FunctionCall call, ResolvedAggregate aggregate, List<Expr> arguments) {
+        int position = call.position();
+        requireStar(call, arguments);
+        for (Expr argument : arguments) {
+            refuseNested(argument, position);
+        }
+        if (call.distinct()) {
+            arguments.forEach(each -> Sorting.requireEquality(each.type(), position));
+        }
+        ExpressionBinder inside = expressions.at(Place.AGGREGATE);
+        List<AggregateCall.Order> order = OrderedSets.order(call, arguments);
+        for (SortItem item : call.orderBy()) {
+            Expr written = inside.bind(item.expression());
+            Expr key = coercer.settled(written, item.expression().position());
+            if (call.distinct()
+                    && arguments.stream().noneMatch(each -> asWritten(each).equals(written))) {
+                throw Errors.error(
+                        ErrorCode.INVALID_COLUMN_REFERENCE,
+                        "in an aggregate with DISTINCT, ORDER BY expressions must appear in"
+                                + " argument list",
+                        item.position());
+            }
+            Sorting.requireOrder(key.type(), item.expression().position());
+            order.add(
+                    new AggregateCall.Order(
+                            key, Sorting.isDescending(item), Sorting.isNullsFirst(item)));
+        }
+        Expression filterExpression = call.filter();
+        Expr filter =
+                filterExpression == null
+                        ? null
+                        : expressions.at(Place.FILTER).bindCondition(filterExpression, "FILTER");
+        return expressions
+                .scope()
+                .closure()
+                .placed(
+                        new Expr.PendingAggregate(
+                                new AggregateCall(
+                                        aggregate, arguments, call.distinct(), order, filter)),
+                        expressions.place(),
+                        position);
+    }
+
+    private static Expr asWritten(Expr argument) {
+        return argument instanceof Expr.Cast cast && !cast.explicit() ? cast.operand() : argument;
+    }
+
+    static void requireStar(Expression.FunctionCall call, List<Expr> arguments) {
+        if (!call.star() && arguments.isEmpty()) {
+            throw Errors.error(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    call.name().last()
+                            + "(*) must be used to call a parameterless aggregate function",
+                    call.position());
+        }
+    }
+
+    private void refuseNested(Expr argument, int position) {
+        if (Grouping.hasAggregate(argument)) {
+            throw Errors.error(
+                    ErrorCode.GROUPING_ERROR,
+                    "aggregate function calls cannot be nested",
+                    position);
+        }
+        if (Selection.containsSet(argument)) {
+            throw Errors.error(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "aggregate function calls cannot contain set-returning function calls",
+                            position)
+                    .withHint(
+                            "You might be able to move the set-returning function into a LATERAL FROM item.");
+        }
+        if (Windowing.hasWindow(argument)) {
+            throw Errors.error(
+                    ErrorCode.GROUPING_ERROR,
+                    "aggregate function calls cannot contain window function calls",
+                    Windowing.position(argument, expressions.binding(), position));
+        }
+    }
+}

@@ -1,0 +1,296 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.CommonTableDefinition;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds WITH: each table once, then either put in the place of its only use, or computed once.
+public final class CommonTables {
+
+    private record Bound(
+            CommonTableDefinition definition, Rel rel, With.Materialization materialization) {}
+
+    private final Binding binding;
+    private final QueryBinder queries;
+    private final List<Bound> bound = new ArrayList<>();
+    private int usesInSource;
+    private Scope scope;
+
+    /// @param scope of the query that has the WITH
+    public CommonTables(Binding binding, QueryBinder queries, Scope scope) {
+        this.binding = binding;
+        this.queries = queries;
+        this.scope = scope;
+    }
+
+    /// The scope with the tables in it.
+    public Scope define(@Nullable With with) {
+        if (with == null) {
+            return scope;
+        }
+        for (With.CommonTable table : with.tables()) {
+            if (bound.stream()
+                    .anyMatch(each -> each.definition().name().equals(table.name().text()))) {
+                throw Errors.error(
+                        ErrorCode.DUPLICATE_ALIAS,
+                        "WITH query name \"" + table.name().text() + "\" specified more than once",
+                        table.position());
+            }
+            Bound next =
+                    table.statement() instanceof DataStatement change
+                            ? defineChange(table, change, with)
+                            : define(table, with.recursive());
+            bound.add(next);
+            scope = with(next.definition());
+        }
+        return scope;
+    }
+
+    private Scope with(CommonTableDefinition definition) {
+        List<CommonTableDefinition> visible = new ArrayList<>(List.of(definition));
+        visible.addAll(scope.commonTables());
+        return scope.withCommonTables(visible);
+    }
+
+    private Bound defineChange(With.CommonTable table, DataStatement change, With with) {
+        Binding.Changes changes = binding.changesIn(with);
+        if (changes == null) {
+            throw Errors.error(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "WITH clause containing a data-modifying statement must be at the top level",
+                    table.position());
+        }
+        BoundStatement statement = changes.bind(change, scope, table.position());
+        List<OutputColumn> columns = named(statement.columns(), table.columns(), table);
+        return new Bound(
+                new CommonTableDefinition(
+                        binding.nextCommonTable(),
+                        table.name().text(),
+                        columns,
+                        statement.returnsRows()),
+                new Rel.Change(statement),
+                With.Materialization.MATERIALIZED);
+    }
+
+    private Bound define(With.CommonTable table, boolean recursive) {
+        Query query = (Query) table.statement();
+        if (table.search() != null || table.cycle() != null) {
+            throw Errors.unsupported("SEARCH and CYCLE", table.position());
+        }
+        if (recursive) {
+            Bound defined = defineRecursive(table, query);
+            if (defined != null) {
+                return defined;
+            }
+        }
+        BoundRel rel = queries.bind(query, scope, true);
+        List<OutputColumn> columns = named(rel.columns(), table.columns(), table);
+        int id = binding.nextCommonTable();
+        return new Bound(
+                new CommonTableDefinition(id, table.name().text(), columns),
+                rel.rel(),
+                table.materialization());
+    }
+
+    /// Null where the query does not use itself.
+    private @Nullable Bound defineRecursive(With.CommonTable table, Query query) {
+        if (!(query.body() instanceof Query.SetOperation union)
+                || union.kind() != Query.SetKind.UNION) {
+            return null;
+        }
+        BoundRel base = queries.bind(union.left(), scope, true);
+        List<OutputColumn> columns = named(base.columns(), table.columns(), table);
+        String name = table.name().text();
+        CommonTableDefinition itself =
+                new CommonTableDefinition(binding.nextCommonTable(), name, columns);
+        BoundRel step = queries.bind(union.right(), with(itself), false);
+        if (itself.uses() == 0) {
+            return null;
+        }
+        if (itself.uses() > 1) {
+            throw Errors.error(
+                    ErrorCode.INVALID_RECURSION,
+                    "recursive reference to query \"" + name + "\" must not appear more than once",
+                    table.position());
+        }
+        if (!query.isPlain()) {
+            throw Errors.unsupported(
+                    "a clause after the UNION of a recursive query", query.position());
+        }
+        Rel.Recursive rel =
+                new Rel.Recursive(
+                        itself.id(),
+                        name,
+                        union.all(),
+                        base.rel(),
+                        stepOf(step, columns, name, union.position()).rel());
+        return new Bound(
+                new CommonTableDefinition(binding.nextCommonTable(), name, columns),
+                rel,
+                With.Materialization.MATERIALIZED);
+    }
+
+    private BoundRel stepOf(BoundRel step, List<OutputColumn> columns, String name, int position) {
+        if (step.columns().size() != columns.size()) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "each UNION query must have the same number of columns",
+                    position);
+        }
+        Coercer coercer = new Coercer(binding);
+        return step.coerced(i ->
+                expr -> {
+                    SqlType wanted = columns.get(i).type();
+                    if (!Coercer.isUnknown(expr) && !expr.type().sameTypeAs(wanted)) {
+                        throw Errors.error(
+                                ErrorCode.DATATYPE_MISMATCH,
+                                "recursive query \""
+                                        + name
+                                        + "\" column "
+                                        + (i + 1)
+                                        + " has type "
+                                        + wanted.format()
+                                        + " in non-recursive term but type "
+                                        + expr.type().format()
+                                        + " overall",
+                                position);
+                    }
+                    return coercer.toCommon(expr, wanted, "UNION", position);
+                });
+    }
+
+    private static List<OutputColumn> named(
+            List<OutputColumn> columns, List<Name> names, With.CommonTable table) {
+        if (names.size() > columns.size()) {
+            throw Errors.error(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    "WITH query \""
+                            + table.name().text()
+                            + "\" has "
+                            + columns.size()
+                            + " columns available but "
+                            + names.size()
+                            + " columns specified",
+                    table.position());
+        }
+        List<OutputColumn> named = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            OutputColumn column = columns.get(i);
+            named.add(
+                    new OutputColumn(
+                            i < names.size() ? names.get(i).text() : column.name(),
+                            column.type(),
+                            column.tableOid(),
+                            column.columnNumber()));
+        }
+        return named;
+    }
+
+    /// Puts the tables around (or into) what uses them.
+    Rel around(Rel body) {
+        Rel result = body;
+        List<Rel.CommonTable> kept = new ArrayList<>();
+        for (int i = bound.size() - 1; i >= 0; i--) {
+            Bound table = bound.get(i);
+            int id = table.definition().id();
+            if (table.definition().uses() == 0 && !isChange(table)) {
+                continue;
+            }
+            if (!isInlined(table)) {
+                kept.addFirst(new Rel.CommonTable(id, table.definition().name(), table.rel()));
+                continue;
+            }
+            result = inlined(result, id, table.rel());
+            for (int j = 0; j < kept.size(); j++) {
+                Rel.CommonTable other = kept.get(j);
+                kept.set(
+                        j,
+                        new Rel.CommonTable(
+                                other.id(), other.name(), inlined(other.rel(), id, table.rel())));
+            }
+        }
+        return kept.isEmpty() ? result : new Rel.With(kept, result);
+    }
+
+    private static boolean isChange(Bound table) {
+        return table.rel() instanceof Rel.Change;
+    }
+
+    /// Says that the source of a change is bound: what is named from now on is named by its other parts.
+    public void sourceBound() {
+        usesInSource = uses();
+    }
+
+    private int uses() {
+        return bound.stream().mapToInt(table -> table.definition().uses()).sum();
+    }
+
+    /// Whether the tables must stand around a whole change, not only around its source.
+    private boolean concernWholeChange() {
+        return uses() > usesInSource || bound.stream().anyMatch(CommonTables::isChange);
+    }
+
+    /// The source of a change, with the tables around it or in it that only the source needs.
+    public Rel aroundSource(Rel source) {
+        return concernWholeChange() ? source : around(source);
+    }
+
+    /// The tables for a whole change.
+    public List<Rel.CommonTable> ofWholeChange() {
+        List<Rel.CommonTable> tables = new ArrayList<>();
+        for (Bound table : concernWholeChange() ? bound : List.<Bound>of()) {
+            if (table.definition().uses() > 0 || isChange(table)) {
+                tables.add(
+                        new Rel.CommonTable(
+                                table.definition().id(), table.definition().name(), table.rel()));
+            }
+        }
+        return tables;
+    }
+
+    private boolean isInlined(Bound table) {
+        if (bound.stream().anyMatch(CommonTables::isChange)) {
+            // A change reads the tables before it by their names.
+            return false;
+        }
+        boolean wanted =
+                switch (table.materialization()) {
+                    case MATERIALIZED -> false;
+                    case NOT_MATERIALIZED -> true;
+                    case DEFAULT -> table.definition().uses() == 1;
+                };
+        return wanted && !Rels.isVolatile(table.rel()) && !Rels.isCorrelated(table.rel());
+    }
+
+    private static Rel inlined(Rel rel, int id, Rel definition) {
+        return Rels.rewrite(
+                rel,
+                each -> each instanceof Rel.CommonScan scan && scan.id() == id ? definition : each);
+    }
+
+    /// The definition that a bare name means, the innermost; null if there is none.
+    static @Nullable CommonTableDefinition find(Scope scope, String name) {
+        for (CommonTableDefinition definition : scope.commonTables()) {
+            if (definition.name().equals(name)) {
+                return definition;
+            }
+        }
+        return null;
+    }
+}

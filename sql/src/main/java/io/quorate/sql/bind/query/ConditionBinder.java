@@ -1,0 +1,440 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.SubqueryKind;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.function.ResolvedFunction;
+import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.ResolvedRoutine;
+import io.quorate.sql.function.resolve.CommonType;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Condition;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.OperatorName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Binds logic and comparisons.
+final class ConditionBinder {
+    private final ExpressionBinder expressions;
+    private final OperatorBinder operators;
+    private final Coercer coercer;
+
+    ConditionBinder(ExpressionBinder expressions, OperatorBinder operators, Coercer coercer) {
+        this.expressions = expressions;
+        this.operators = operators;
+        this.coercer = coercer;
+    }
+
+    Expr bind(Condition condition) {
+        return switch (condition) {
+            case Condition.And and -> new Expr.And(booleans(and.operands(), "AND"));
+            case Condition.Or or -> new Expr.Or(booleans(or.operands(), "OR"));
+            case Condition.Not not -> new Expr.Not(expressions.bindCondition(not.operand(), "NOT"));
+            case Condition.IsNull isNull ->
+                    new Expr.IsNull(expressions.bind(isNull.operand()), isNull.negated());
+            case Condition.IsTruth isTruth -> isTruth(isTruth);
+            case Condition.IsDistinct distinct -> isDistinct(distinct);
+            case Condition.IsDocument document ->
+                    throw Errors.unsupported("IS DOCUMENT", document.position());
+            case Condition.IsNormalized normalized -> isNormalized(normalized);
+            case Condition.Like like -> like(like);
+            case Condition.Between between -> between(between);
+            case Condition.InList list -> inList(list);
+            case Condition.InQuery query -> inQuery(query);
+            case Condition.QuantifiedQuery query ->
+                    quantified(
+                            query.operator(),
+                            query.quantifier() == Condition.Quantifier.ANY
+                                    ? SubqueryKind.ANY
+                                    : SubqueryKind.ALL,
+                            query.left(),
+                            query.query(),
+                            query.position());
+            case Condition.QuantifiedArray array -> quantifiedArray(array);
+            case Condition.Exists exists ->
+                    expressions
+                            .subqueries(exists.position())
+                            .subquery(
+                                    exists.query(), expressions, SubqueryKind.EXISTS, SqlType.BOOL);
+            case Condition.Overlaps overlaps ->
+                    overlaps(overlaps.left(), overlaps.right(), overlaps.position());
+        };
+    }
+
+    private List<Expr> booleans(List<Expression> operands, String name) {
+        List<Expr> bound = new ArrayList<>(operands.size());
+        operands.forEach(operand -> bound.add(expressions.bindCondition(operand, name)));
+        return bound;
+    }
+
+    private Expr isTruth(Condition.IsTruth condition) {
+        String name = "IS " + (condition.negated() ? "NOT " : "") + condition.truth();
+        Expr operand = expressions.bindCondition(condition.operand(), name);
+        return switch (condition.truth()) {
+            case TRUE -> new Expr.IsTruth(operand, true, condition.negated());
+            case FALSE -> new Expr.IsTruth(operand, false, condition.negated());
+            case UNKNOWN -> new Expr.IsNull(operand, condition.negated());
+        };
+    }
+
+    private Expr isDistinct(Condition.IsDistinct condition) {
+        Expr left = expressions.bind(condition.left());
+        Expr right = expressions.bind(condition.right());
+        if (condition.right() instanceof Expression.NullLiteral && !isRecord(left)) {
+            return new Expr.IsNull(left, !condition.negated());
+        }
+        if (condition.left() instanceof Expression.NullLiteral && !isRecord(right)) {
+            return new Expr.IsNull(right, !condition.negated());
+        }
+        ResolvedOperator equality =
+                operators.resolve("=", left.type(), right.type(), condition.position());
+        List<Expr> sides =
+                coercer.toArguments(
+                        List.of(left, right), equality.argumentTypes(), condition.position());
+        return new Expr.IsDistinct(
+                Callee.of(equality), sides.get(0), sides.get(1), condition.negated());
+    }
+
+    private Expr isNormalized(Condition.IsNormalized condition) {
+        int position = condition.position();
+        List<Expression> arguments = new ArrayList<>(List.of(condition.operand()));
+        String form = condition.form();
+        if (form != null) {
+            arguments.add(new Expression.StringLiteral(form, position));
+        }
+        Expr call =
+                expressions.bind(
+                        Expression.FunctionCall.special("is_normalized", arguments, position));
+        return condition.negated() ? new Expr.Not(call) : call;
+    }
+
+    private static boolean isRecord(Expr expr) {
+        return expr.type().kind() == TypeKind.RECORD;
+    }
+
+    private Expr like(Condition.Like like) {
+        int position = like.position();
+        Expr operand = expressions.bind(like.operand());
+        Expr pattern = expressions.bind(like.pattern());
+        Expression escape = like.escape();
+        String symbol =
+                switch (like.kind()) {
+                    case LIKE -> like.negated() ? "!~~" : "~~";
+                    case ILIKE -> like.negated() ? "!~~*" : "~~*";
+                    case SIMILAR_TO -> like.negated() ? "!~" : "~";
+                };
+        if (like.kind() == Condition.Like.Kind.SIMILAR_TO) {
+            List<Expr> arguments = new ArrayList<>(List.of(pattern));
+            if (escape != null) {
+                arguments.add(expressions.bind(escape));
+            }
+            pattern = function("similar_to_escape", arguments, position);
+        } else if (escape != null) {
+            pattern = function("like_escape", List.of(pattern, expressions.bind(escape)), position);
+        }
+        return operators.infix(symbol, operand, pattern, position);
+    }
+
+    private Expr function(String name, List<Expr> arguments, int position) {
+        ResolvedRoutine routine =
+                Errors.at(
+                        position,
+                        () ->
+                                expressions
+                                        .binding()
+                                        .functions()
+                                        .resolve(
+                                                name, arguments.stream().map(Expr::type).toList()));
+        if (!(routine instanceof ResolvedFunction function)) {
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_FUNCTION, "function " + name + " does not exist", position);
+        }
+        return new Expr.Call(
+                Callee.of(function),
+                coercer.toArguments(arguments, function.argumentTypes(), position));
+    }
+
+    private Expr between(Condition.Between between) {
+        int position = between.position();
+        Expr operand = expressions.bind(between.operand());
+        Expr low = expressions.bind(between.low());
+        Expr high = expressions.bind(between.high());
+        Expr inside = inside(operand, low, high, between.negated(), position);
+        if (!between.symmetric()) {
+            return inside;
+        }
+        Expr reversed = inside(operand, high, low, between.negated(), position);
+        return between.negated()
+                ? new Expr.And(List.of(inside, reversed))
+                : new Expr.Or(List.of(inside, reversed));
+    }
+
+    private Expr inside(Expr operand, Expr low, Expr high, boolean negated, int position) {
+        return negated
+                ? new Expr.Or(
+                        List.of(
+                                operators.infix("<", operand, low, position),
+                                operators.infix(">", operand, high, position)))
+                : new Expr.And(
+                        List.of(
+                                operators.infix(">=", operand, low, position),
+                                operators.infix("<=", operand, high, position)));
+    }
+
+    private Expr inList(Condition.InList list) {
+        int position = list.position();
+        if (list.operand() instanceof Compound.Row operand) {
+            return inRows(list, operand);
+        }
+        Expr operand = expressions.bind(list.operand());
+        List<Expr> values =
+                list.values().size() < Expr.InList.HASHED_SIZE
+                        ? expressions.bindAll(list.values())
+                        : expressions
+                                .binding()
+                                .literals()
+                                .closed(() -> expressions.bindAll(list.values()));
+        List<SqlType> types = new ArrayList<>(List.of(operand.type()));
+        values.forEach(value -> types.add(value.type()));
+        SqlType common = CommonType.selectOrNull(types);
+        if (common == null) {
+            return inMixedList(operand, values, list.negated(), position);
+        }
+        ResolvedOperator equality = operators.resolve("=", common, common, position);
+        List<Expr> children = new ArrayList<>();
+        SqlType leftType = equality.argumentTypes().get(0);
+        children.add(coercer.toArgument(operand, leftType, position));
+        for (Expr value : values) {
+            children.add(coercer.toArgument(value, equality.argumentTypes().get(1), position));
+        }
+        return inFixedFirst(
+                new Expr.InList(Callee.of(equality), children, list.negated()), position);
+    }
+
+    /// Values that are the same for all rows are looked at first, as PostgreSQL does: where they decide, the
+    /// others are not computed, and make no mistakes.
+    private Expr inFixedFirst(Expr.InList list, int position) {
+        List<Expr> fixed = new ArrayList<>(List.of(list.operand()));
+        List<Expr> others = new ArrayList<>();
+        for (Expr value : list.values()) {
+            (Exprs.slots(value).isEmpty() ? fixed : others).add(value);
+        }
+        if (fixed.size() < 3 || others.isEmpty()) {
+            return list;
+        }
+        List<Expr> parts = new ArrayList<>();
+        parts.add(new Expr.InList(list.equality(), fixed, list.negated()));
+        for (Expr value : others) {
+            parts.add(
+                    operators.infix(list.negated() ? "<>" : "=", list.operand(), value, position));
+        }
+        return list.negated() ? new Expr.And(parts) : new Expr.Or(parts);
+    }
+
+    /// Types that have nothing in common may still be comparable one by one.
+    private Expr inMixedList(Expr operand, List<Expr> values, boolean negated, int position) {
+        List<Expr> equalities = new ArrayList<>();
+        for (Expr value : values) {
+            equalities.add(operators.infix("=", operand, value, position));
+        }
+        Expr any = equalities.size() == 1 ? equalities.getFirst() : new Expr.Or(equalities);
+        return negated ? new Expr.Not(any) : any;
+    }
+
+    private Expr inRows(Condition.InList list, Compound.Row operand) {
+        List<Expr> equalities = new ArrayList<>();
+        for (Expression value : list.values()) {
+            if (!(value instanceof Compound.Row row)) {
+                throw Errors.unsupported("a row compared with a single value", value.position());
+            }
+            equalities.add(
+                    rows(new OperatorName("=", list.position()), operand, row, list.position()));
+        }
+        Expr any = equalities.size() == 1 ? equalities.getFirst() : new Expr.Or(equalities);
+        return list.negated() ? new Expr.Not(any) : any;
+    }
+
+    private Expr inQuery(Condition.InQuery in) {
+        Expr any =
+                quantified(
+                        new OperatorName("=", in.position()),
+                        SubqueryKind.ANY,
+                        in.operand(),
+                        in.query(),
+                        in.position());
+        return in.negated() ? new Expr.Not(any) : any;
+    }
+
+    private Expr quantified(
+            OperatorName operator,
+            SubqueryKind kind,
+            Expression leftSide,
+            Query query,
+            int position) {
+        OperatorBinder.checkSchema(operator);
+        List<Expr> left =
+                leftSide instanceof Compound.Row row
+                        ? expressions.bindAll(row.elements())
+                        : List.of(expressions.bind(leftSide));
+        boolean equality = operator.symbol().equals("=") || operator.symbol().equals("<>");
+        if (left.size() > 1 && !equality) {
+            throw Errors.unsupported(
+                    "a row compared with a subquery by " + operator.symbol(), position);
+        }
+        return expressions
+                .subqueries(position)
+                .quantified(query, expressions, kind, operator.symbol(), left, position);
+    }
+
+    private Expr quantifiedArray(Condition.QuantifiedArray quantified) {
+        int position = quantified.position();
+        OperatorBinder.checkSchema(quantified.operator());
+        Expr left = expressions.bind(quantified.left());
+        Expr array = expressions.bind(quantified.array());
+        if (Coercer.isUnknown(array)) {
+            SqlType element = Coercer.isUnknown(left) ? SqlType.TEXT : left.type();
+            SqlType arrayType = SqlType.arrayOf(element.withTypmod(-1));
+            if (arrayType != null) {
+                array = coercer.to(array, arrayType, CastContext.IMPLICIT, position);
+            }
+        }
+        SqlType element = array.type().element();
+        if (element == null || !array.type().isArray()) {
+            throw Errors.error(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    "op ANY/ALL (array) requires array on right side",
+                    position);
+        }
+        ResolvedOperator resolved =
+                operators.resolve(quantified.operator().symbol(), left.type(), element, position);
+        Callee callee = Callee.of(resolved);
+        if (!callee.resultType().sameTypeAs(SqlType.BOOL)) {
+            throw Errors.error(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    "op ANY/ALL (array) requires operator to yield boolean",
+                    position);
+        }
+        SqlType wanted = SqlType.arrayOf(resolved.argumentTypes().get(1));
+        return new Expr.QuantifiedArray(
+                callee,
+                quantified.quantifier() == Condition.Quantifier.ALL,
+                coercer.toArgument(left, resolved.argumentTypes().get(0), position),
+                wanted == null ? array : coercer.toArgument(array, wanted, position));
+    }
+
+    /// `(start, end) OVERLAPS (start, length)` is a call of the function with that name.
+    private Expr overlaps(Compound.Row left, Compound.Row right, int position) {
+        for (Compound.Row side : List.of(left, right)) {
+            if (side.elements().size() != 2) {
+                throw Errors.error(
+                        ErrorCode.SYNTAX_ERROR,
+                        "wrong number of parameters on "
+                                + (side == left ? "left" : "right")
+                                + " side of OVERLAPS expression",
+                        side.position());
+            }
+        }
+        List<Expression> arguments = new ArrayList<>(left.elements());
+        arguments.addAll(right.elements());
+        return expressions.bind(Expression.FunctionCall.special("overlaps", arguments, position));
+    }
+
+    /// `(a, b) op (c, d)`.
+    Expr rows(OperatorName operator, Compound.Row left, Compound.Row right, int position) {
+        return rows(
+                operator,
+                expressions.bindAll(left.elements()),
+                expressions.bindAll(right.elements()),
+                position);
+    }
+
+    /// `(a, b) op (SELECT c, d)`.
+    Expr rowAndQuery(OperatorName operator, Compound.Row left, Query query, int position) {
+        List<Expr> lefts = expressions.bindAll(left.elements());
+        List<Expr> rights = expressions.subqueries(position).columns(query, expressions, position);
+        QueryBinder.requireWidth(rights.size(), lefts.size(), position);
+        return rows(operator, lefts, rights, position);
+    }
+
+    private Expr rows(OperatorName operator, List<Expr> lefts, List<Expr> rights, int position) {
+        OperatorBinder.checkSchema(operator);
+        if (lefts.size() != rights.size()) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "unequal number of entries in row expressions",
+                    position);
+        }
+        if (lefts.isEmpty()) {
+            throw Errors.error(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot compare rows of zero length",
+                    position);
+        }
+        return switch (operator.symbol()) {
+            case "=" -> and(pairs("=", lefts, rights, position));
+            case "<>" -> or(pairs("<>", lefts, rights, position));
+            case "<", "<=", ">", ">=" -> ordered(operator.symbol(), lefts, rights, position);
+            default -> {
+                for (Expr pair : pairs(operator.symbol(), lefts, rights, position)) {
+                    OperatorBinder.requireBoolean(pair.type(), position);
+                }
+                throw Errors.error(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "could not determine interpretation of row comparison operator "
+                                + operator.symbol(),
+                        position);
+            }
+        };
+    }
+
+    private static Expr and(List<Expr> conditions) {
+        return conditions.size() == 1 ? conditions.getFirst() : new Expr.And(conditions);
+    }
+
+    private static Expr or(List<Expr> conditions) {
+        return conditions.size() == 1 ? conditions.getFirst() : new Expr.Or(conditions);
+    }
+
+    private List<Expr> pairs(String symbol, List<Expr> lefts, List<Expr> rights, int position) {
+        List<Expr> pairs = new ArrayList<>();
+        for (int i = 0; i < lefts.size(); i++) {
+            pairs.add(operators.infix(symbol, lefts.get(i), rights.get(i), position));
+        }
+        return pairs;
+    }
+
+    /// All pairs but the last are compared strictly: an equal pair leaves it to the next.
+    private Expr ordered(String symbol, List<Expr> lefts, List<Expr> rights, int position) {
+        String strict = symbol.substring(0, 1);
+        List<Callee> operatorCallees = new ArrayList<>();
+        List<Callee> equalities = new ArrayList<>();
+        List<Expr> coercedLefts = new ArrayList<>();
+        List<Expr> coercedRights = new ArrayList<>();
+        int last = lefts.size() - 1;
+        for (int i = 0; i <= last; i++) {
+            Expr left = lefts.get(i);
+            Expr right = rights.get(i);
+            ResolvedOperator comparison =
+                    operators.resolve(
+                            i == last ? symbol : strict, left.type(), right.type(), position);
+            SqlType leftType = comparison.argumentTypes().get(0);
+            SqlType rightType = comparison.argumentTypes().get(1);
+            operatorCallees.add(Callee.of(comparison));
+            equalities.add(Callee.of(operators.resolve("=", leftType, rightType, position)));
+            coercedLefts.add(coercer.toArgument(left, leftType, position));
+            coercedRights.add(coercer.toArgument(right, rightType, position));
+        }
+        coercedLefts.addAll(coercedRights);
+        return new Expr.RowCompare(operatorCallees, equalities, coercedLefts);
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Binds what domains ask of their values.
+public final class Domains {
+    private final Binding binding;
+
+    public Domains(Binding binding) {
+        this.binding = binding;
+    }
+
+    /// A value for a column, which may be of a domain.
+    public Expr checked(Expr value, ColumnDescriptor column) {
+        DomainType domain = binding.context().schema().domain(column.domain());
+        return domain == null ? value : checked(value, domain);
+    }
+
+    /// A value of the base type as one of the domain.
+    Expr checked(Expr value, DomainType domain) {
+        if (!domain.notNull() && domain.checks().isEmpty()) {
+            return value;
+        }
+        List<CheckDescriptor> sorted = new ArrayList<>(domain.checks());
+        sorted.sort(Comparator.comparing(CheckDescriptor::name));
+        List<BoundCheck> checks = new ArrayList<>();
+        for (CheckDescriptor check : sorted) {
+            Expression condition = Parser.parseExpression(check.expressionSql());
+            checks.add(new BoundCheck(check.name(), condition(condition, domain.type())));
+        }
+        return new Expr.DomainValue(value, domain.name(), domain.notNull(), checks);
+    }
+
+    /// A condition over a row of `VALUE` alone.
+    public Expr condition(Expression condition, SqlType type) {
+        Scope.Column value = new Scope.Column("value", new Expr.ColumnRef(0, type), 0, 0, null);
+        Scope scope = new Scope(new Closure(), List.of(), List.of(value), List.of());
+        return new ExpressionBinder(binding, scope, Place.CHECK).bindCondition(condition, "CHECK");
+    }
+}

@@ -1,0 +1,388 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.FieldAccess;
+import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Condition;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.RangeEntry;
+import io.quorate.sql.type.BitString;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.numeric.Numeric;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Binds the expressions of one place of one query block.
+public final class ExpressionBinder {
+    private final Binding binding;
+    private final Scope scope;
+    private final Place place;
+    private final Windows windows;
+    private final Coercer coercer;
+    private final OperatorBinder operators;
+    private final ConditionBinder conditions;
+    private final CompoundBinder compounds;
+    private final CallBinder calls;
+
+    /// Of a place that names no windows.
+    public ExpressionBinder(Binding binding, Scope scope, Place place) {
+        this(binding, scope, place, new Windows());
+    }
+
+    ExpressionBinder(Binding binding, Scope scope, Place place, Windows windows) {
+        this.binding = binding;
+        this.scope = scope;
+        this.place = place;
+        this.windows = windows;
+        this.coercer = new Coercer(binding);
+        this.operators = new OperatorBinder(binding, coercer);
+        this.conditions = new ConditionBinder(this, operators, coercer);
+        this.compounds = new CompoundBinder(this, operators, coercer);
+        this.calls = new CallBinder(this, coercer);
+    }
+
+    Binding binding() {
+        return binding;
+    }
+
+    Scope scope() {
+        return scope;
+    }
+
+    Place place() {
+        return place;
+    }
+
+    /// For a subquery; 0A000 where there must be none.
+    public QueryBinder subqueries(int position) {
+        if (place.isDefinition()) {
+            String one = place.name().substring(0, place.name().length() - 1);
+            throw Errors.error(
+                    ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + one, position);
+        }
+        return new QueryBinder(binding);
+    }
+
+    Windows windows() {
+        return windows;
+    }
+
+    /// The same block at another place.
+    ExpressionBinder at(Place otherPlace) {
+        return new ExpressionBinder(binding, scope, otherPlace, windows);
+    }
+
+    /// May be of type unknown, for untyped literals and parameters.
+    public Expr bind(Expression expression) {
+        StatementMemory.addToPlan(
+                expression instanceof Expression.Atom
+                        ? StatementMemory.EXPRESSION_BYTES
+                        : 2 * StatementMemory.EXPRESSION_BYTES);
+        Expr bound =
+                switch (expression) {
+                    case Expression.Atom atom -> atom(atom);
+                    case Condition condition -> conditions.bind(condition);
+                    case Compound compound -> compounds.bind(compound);
+                };
+        binding.record(found -> found.bound(expression, bound));
+        return bound;
+    }
+
+    List<Expr> bindAll(List<Expression> expressions) {
+        List<Expr> bound = new ArrayList<>(expressions.size());
+        expressions.forEach(expression -> bound.add(bind(expression)));
+        return bound;
+    }
+
+    /// A condition, such as that of WHERE.
+    public Expr bindCondition(Expression expression, String name) {
+        return coercer.toBoolean(bind(expression), name, expression.position());
+    }
+
+    private Expr atom(Expression.Atom atom) {
+        return switch (atom) {
+            case Expression.NullLiteral literal -> Constant.nullOf(SqlType.UNKNOWN);
+            case Expression.BooleanLiteral literal -> new Constant(literal.value(), SqlType.BOOL);
+            case Expression.NumberLiteral literal ->
+                    binding.literals().number(literal, number(literal));
+            case Expression.StringLiteral literal -> binding.literals().string(literal);
+            case Expression.BitStringLiteral literal ->
+                    new Constant(
+                            Errors.at(
+                                    literal.position(),
+                                    () -> BitString.parse(literal.digits(), literal.hexadecimal())),
+                            SqlType.BIT);
+            case Expression.Parameter parameter ->
+                    binding.parameters().reference(parameter.number());
+            case Expression.ColumnReference column -> column(column);
+            case Expression.Star star -> wholeRow(star);
+            case Expression.Default value ->
+                    throw Errors.error(
+                            ErrorCode.SYNTAX_ERROR,
+                            "DEFAULT is not allowed in this context",
+                            value.position());
+            case Expression.CurrentOf current ->
+                    throw Errors.unsupported("WHERE CURRENT OF", current.position());
+            case Expression.UnaryOperator unary ->
+                    operators.prefix(unary.operator(), bind(unary.operand()), unary.position());
+            case Expression.BinaryOperator binary -> binary(binary);
+            case Expression.Cast cast -> cast(cast);
+            case Expression.Collate collate -> collate(collate);
+            case Expression.Indirection indirection -> indirection(indirection);
+            case Expression.FunctionCall call -> call(call);
+        };
+    }
+
+    private Expr call(Expression.FunctionCall call) {
+        return switch (BoundSql.read(call)) {
+            case null -> calls.bind(call);
+            case BoundSql.Value value -> value.decode(binding.context().schema());
+            case BoundSql.CompositeRow row -> bind(row.row(binding.context().schema()));
+            case BoundSql.OwnRow _ -> wholeRow(scope.tables().getFirst(), call.position());
+            case BoundSql.Expansion expansion -> bind(expansion.call());
+            case BoundSql.PartitionValue value -> {
+                SqlType type = bind(value.key()).type().withTypmod(-1);
+                yield type.kind().isString()
+                        ? new Constant(value.text(), SqlType.UNKNOWN)
+                        : new Constant(Partitioning.value(type, value.text()), type);
+            }
+        };
+    }
+
+    private static Constant number(Expression.NumberLiteral literal) {
+        if (literal.isInteger()) {
+            try {
+                long value = Long.parseLong(literal.text());
+                boolean small = value == (int) value;
+                return new Constant(value, small ? SqlType.INT4 : SqlType.INT8);
+            } catch (NumberFormatException tooLarge) {
+                return numeric(literal);
+            }
+        }
+        return numeric(literal);
+    }
+
+    private static Constant numeric(Expression.NumberLiteral literal) {
+        Numeric value =
+                Errors.at(
+                        literal.position(),
+                        () ->
+                                (Numeric)
+                                        TypeText.decode(
+                                                SqlType.NUMERIC,
+                                                literal.text(),
+                                                SessionFormat.DEFAULT));
+        return new Constant(value, SqlType.NUMERIC);
+    }
+
+    private Expr binary(Expression.BinaryOperator binary) {
+        if (binary.left() instanceof Compound.Row left
+                && binary.right() instanceof Compound.Row right) {
+            return conditions.rows(binary.operator(), left, right, binary.position());
+        }
+        if (binary.left() instanceof Compound.Row left
+                && binary.right() instanceof Compound.ScalarQuery right) {
+            return conditions.rowAndQuery(
+                    binary.operator(), left, right.query(), binary.position());
+        }
+        return operators.infix(
+                binary.operator(), bind(binary.left()), bind(binary.right()), binary.position());
+    }
+
+    private Expr cast(Expression.Cast cast) {
+        SqlType type = TypeBinder.resolve(cast.type(), binding.context());
+        TypeDescriptor made = TypeBinder.made(cast.type(), binding.context());
+        if (made != null || !type.fields().isEmpty()) {
+            binding.record(
+                    found -> found.userType(cast.type(), made == null ? type.oid() : made.oid()));
+        }
+        Expr value = castTo(type, cast.operand(), cast.position());
+        return made instanceof DomainType domain
+                ? new Domains(binding).checked(value, domain)
+                : value;
+    }
+
+    /// The elements of `ARRAY[…]::t[]` are cast one by one, so that literals among them become constants.
+    private Expr castTo(SqlType type, Expression operand, int position) {
+        SqlType element = type.elementWithTypmod();
+        if (!(operand instanceof Compound.ArrayConstructor array)
+                || type.kind() != TypeKind.ARRAY
+                || element == null) {
+            return coercer.to(bind(operand), type, CastContext.EXPLICIT, position);
+        }
+        List<Expr> elements = new ArrayList<>();
+        for (Expression each : array.elements()) {
+            elements.add(
+                    each instanceof Compound.ArrayConstructor
+                            ? castTo(type, each, position)
+                            : bind(each));
+        }
+        SqlType target = elements.stream().anyMatch(each -> each.type().isArray()) ? type : element;
+        elements.replaceAll(each -> coercer.to(each, target, CastContext.EXPLICIT, position));
+        return new Expr.ArrayOf(elements, type);
+    }
+
+    private Expr collate(Expression.Collate collate) {
+        String name = collate.collation().last();
+        if (name.equals("C") || name.equals("POSIX") || name.equals("default")) {
+            return bind(collate.operand());
+        }
+        throw Errors.unsupported("COLLATE \"" + name + "\"", collate.position());
+    }
+
+    private Expr indirection(Expression.Indirection indirection) {
+        Expr value = bind(indirection.base());
+        List<Expression.Accessor> rest = indirection.accessors();
+        while (!rest.isEmpty() && rest.getFirst() instanceof Expression.Accessor.Field field) {
+            SqlType type = value.type();
+            binding.record(found -> found.field(field, type));
+            BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
+            value =
+                    FieldAccess.of(
+                            value,
+                            id == null ? field.name() : id.currentName(binding.context().schema()),
+                            field.position());
+            rest = rest.subList(1, rest.size());
+        }
+        return rest.isEmpty()
+                ? value
+                : new SubscriptBinder(this, coercer)
+                        .bind(value, rest, indirection.base().position());
+    }
+
+    private Expr column(Expression.ColumnReference reference) {
+        if (place == Place.DEFAULT) {
+            throw Errors.error(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot use column reference in DEFAULT expression",
+                    reference.position());
+        }
+        List<String> parts = reference.parts();
+        int position = reference.position();
+        Scope.Column column = lookup(reference);
+        if (column == null) {
+            Expr row = parts.size() == 1 ? wholeRow(parts.getFirst(), reference) : null;
+            if (row != null) {
+                return row;
+            }
+            throw undefined(parts, position);
+        }
+        binding.record(found -> found.columns(reference, List.of(column.resolved())));
+        return placed(column, position);
+    }
+
+    /// The column that is named; null if there is none of that name.
+    Scope.@Nullable Column lookup(Expression.ColumnReference reference) {
+        List<String> parts = reference.parts();
+        int position = reference.position();
+        return switch (parts.size()) {
+            case 1 -> scope.find(parts.getFirst(), position);
+            case 2 -> scope.find(null, parts.get(0), parts.get(1), position);
+            case 3 -> scope.find(parts.get(0), parts.get(1), parts.get(2), position);
+            default -> throw Errors.unsupported("a column name with a database", position);
+        };
+    }
+
+    /// A reference of its own, so that its place can be told from others'.
+    Expr placed(Scope.Column column, int position) {
+        column.use();
+        Expr expr = column.expr();
+        if (expr instanceof Expr.ColumnRef reference) {
+            expr = new Expr.ColumnRef(reference.slot(), reference.type());
+            binding.place(expr, column.display(), position);
+        } else if (expr instanceof Expr.Correlated reference) {
+            expr = new Expr.Correlated(reference.index(), reference.type());
+            binding.place(expr, column.display(), position);
+        }
+        return expr;
+    }
+
+    /// `t.*` where one value is wanted is the row as a whole.
+    private Expr wholeRow(Expression.Star star) {
+        if (star.qualifier().size() != 1) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "row expansion via \"*\" is not supported here",
+                    star.position());
+        }
+        String alias = star.qualifier().getFirst();
+        Expr row = wholeRow(alias, star);
+        if (row == null) {
+            throw missingTable(alias, star.position());
+        }
+        return row;
+    }
+
+    private @Nullable Expr wholeRow(String alias, Expression reference) {
+        Scope.Table table = scope.findTable(null, alias, reference.position());
+        if (table == null) {
+            return null;
+        }
+        List<Scope.Column> columns = table.columns().isEmpty() ? table.hidden() : table.columns();
+        RangeEntry.Origin origin = columns.isEmpty() ? null : columns.getFirst().origin();
+        binding.record(found -> found.wholeRow(reference, origin == null ? null : origin.entry()));
+        return wholeRow(table, reference.position());
+    }
+
+    private Expr wholeRow(Scope.Table table, int position) {
+        if (table.whole() == Scope.WholeRow.VALUE) {
+            return placed(table.columns().getFirst(), position);
+        }
+        return new Expr.Row(
+                table.row().stream().map(column -> placed(column, position)).toList(),
+                table.row().stream().map(Scope.Column::name).toList(),
+                table.whole() == Scope.WholeRow.OPTIONAL_RECORD);
+    }
+
+    private QuorateException undefined(List<String> parts, int position) {
+        if (parts.size() == 1) {
+            return Errors.error(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"" + parts.getFirst() + "\" does not exist",
+                    position);
+        }
+        String alias = parts.get(parts.size() - 2);
+        return scope.findHere(null, alias, position) == null
+                ? missingTable(alias, position)
+                : unreachableTable(alias, position);
+    }
+
+    /// For a table that is in FROM, but not under that name or for this place.
+    public static QuorateException unreachableTable(String alias, int position) {
+        return Errors.error(
+                        ErrorCode.UNDEFINED_TABLE,
+                        "invalid reference to FROM-clause entry for table \"" + alias + "\"",
+                        position)
+                .withHint(
+                        "There is an entry for table \""
+                                + alias
+                                + "\", but it cannot be referenced from this part of the query.");
+    }
+
+    static QuorateException missingTable(String alias, int position) {
+        return Errors.error(
+                ErrorCode.UNDEFINED_TABLE,
+                "missing FROM-clause entry for table \"" + alias + "\"",
+                position);
+    }
+}

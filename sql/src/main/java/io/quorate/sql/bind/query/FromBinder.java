@@ -1,0 +1,428 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.CommonTableDefinition;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.Sources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Binds FROM: the relation it makes and the names it gives.
+public final class FromBinder {
+    private final Binding binding;
+    private final QueryBinder queries;
+    private final boolean withKeys;
+
+    /// @param withKeys whether tables give the keys of their rows too, to lock them
+    public FromBinder(Binding binding, QueryBinder queries, boolean withKeys) {
+        this.binding = binding;
+        this.queries = queries;
+        this.withKeys = withKeys;
+    }
+
+    /// A piece of FROM.
+    ///
+    /// @param lateral what it needs of the rows to its left; empty unless it is lateral to them
+    public record Item(
+            Rel rel, List<Scope.Table> tables, List<Scope.Column> columns, List<Expr> lateral) {
+        static final Item NOTHING = new Item(Rel.Values.ONE_ROW, List.of(), List.of(), List.of());
+
+        Item(Rel rel, List<Scope.Table> tables, List<Scope.Column> columns) {
+            this(rel, tables, columns, List.of());
+        }
+
+        public Scope scope(Scope base) {
+            return new Scope(base.closure(), tables, columns, base.commonTables());
+        }
+
+        int width() {
+            return rel.types().size();
+        }
+    }
+
+    /// The elements between the commas, from left to right.
+    ///
+    /// @param first what already stands to their left
+    public Item bind(Item first, List<TableExpression> elements, Scope base) {
+        Item all = first;
+        for (TableExpression element : elements) {
+            Item next = element(element, base, all);
+            checkNames(all, next, element.position());
+            all =
+                    all.tables().isEmpty() && next.lateral().isEmpty()
+                            ? next
+                            : joined(JoinKind.INNER, all, next, Expr.Constant.TRUE);
+        }
+        return all;
+    }
+
+    /// An element that may see the rows to its left.
+    private Item element(TableExpression element, Scope base, Item left) {
+        if (left.tables().isEmpty() || !mayBeLateral(element)) {
+            return plain(element, base);
+        }
+        Closure closure = new Closure(left.scope(base), Place.LATERAL);
+        Item item = plain(element, Scope.empty(closure, base.commonTables()));
+        List<Expr> arguments = closure.arguments();
+        boolean lateral =
+                arguments.stream()
+                        .anyMatch(argument ->
+                                Exprs.any(argument, each -> each instanceof Expr.ColumnRef));
+        return lateral
+                ? new Item(item.rel(), item.tables(), item.columns(), arguments)
+                : new Item(Rels.substitute(item.rel(), arguments), item.tables(), item.columns());
+    }
+
+    private static boolean mayBeLateral(TableExpression element) {
+        return switch (element) {
+            case TableExpression.TableReference table -> false;
+            case TableExpression.Subquery subquery -> subquery.lateral();
+            case TableExpression.FunctionTable function -> true;
+            case TableExpression.Join join ->
+                    mayBeLateral(join.left()) || mayBeLateral(join.right());
+        };
+    }
+
+    private Item plain(TableExpression element, Scope base) {
+        Item item =
+                switch (element) {
+                    case TableExpression.TableReference table -> table(table, base);
+                    case TableExpression.Subquery subquery -> subquery(subquery, base);
+                    case TableExpression.FunctionTable function ->
+                            new FunctionTableBinder(binding, this).bind(function, base);
+                    case TableExpression.Join join ->
+                            new JoinBinder(binding, this).bind(join, base);
+                };
+        return RangeTable.recorded(binding, element, item);
+    }
+
+    /// The right side of a join.
+    Item rightOf(TableExpression element, Scope base, Item left) {
+        return element(element, base, left);
+    }
+
+    public Item leftOf(TableExpression element, Scope base) {
+        return plain(element, base);
+    }
+
+    private Item table(TableExpression.TableReference reference, Scope base) {
+        if (reference.sample() != null) {
+            throw Errors.unsupported("TABLESAMPLE", reference.position());
+        }
+        QualifiedName name = reference.name();
+        CommonTableDefinition common =
+                name.qualifier().isEmpty() ? CommonTables.find(base, name.last()) : null;
+        if (common != null) {
+            return named(common.use(reference.position()), name.last(), reference.alias(), null);
+        }
+        Relation relation = relation(name);
+        binding.record(found -> found.relation(reference, relation));
+        return RangeTable.restored(
+                binding, reference, relation, current -> item(relation, current));
+    }
+
+    private Item item(Relation relation, TableExpression.TableReference reference) {
+        if (withKeys && relation instanceof TableDescriptor table && table.query() != null) {
+            throw Errors.error(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    "cannot lock rows in materialized view \"" + table.name() + "\"",
+                    reference.position());
+        }
+        return switch (relation) {
+            case ViewDescriptor view -> view(view, reference);
+            case TablePart part -> {
+                Item item =
+                        Partitions.target(part, binding).item(this, reference.alias(), withKeys);
+                yield reference.only() && part.partition().parts() != null ? nothingOf(item) : item;
+            }
+            case TableDescriptor table -> {
+                Item item = withHidden(scan(table, reference.alias(), withKeys));
+                yield reference.only() && table.partitioning() != null ? nothingOf(item) : item;
+            }
+            case SystemView system -> scan(system, reference.alias(), withKeys);
+        };
+    }
+
+    /// What is parted has no rows besides those of its partitions.
+    private static Item nothingOf(Item item) {
+        return new Item(
+                new Rel.Filter(item.rel(), Expr.Constant.FALSE), item.tables(), item.columns());
+    }
+
+    /// The same with what the indexes of the table are about.
+    Item withHidden(Item scan) {
+        if (!(scan.rel() instanceof Rel.Scan rel)) {
+            return scan;
+        }
+        TableExpressions expressions = new TableExpressions(binding);
+        List<Scope.Table> tables =
+                scan.tables().stream()
+                        .map(table -> Partitions.withOids(table, rel.relation(), expressions))
+                        .toList();
+        return new Item(expressions.withHidden(rel), tables, scan.columns());
+    }
+
+    /// A view: its query, under the names that the view gives.
+    private Item view(ViewDescriptor view, TableExpression.TableReference reference) {
+        if (withKeys) {
+            Target target = new ViewTargets(binding).find(view, reference.position()).target();
+            if (target != null) {
+                return target.item(this, reference.alias(), true);
+            }
+            throw Errors.unsupported("locking the rows of such a view", reference.position());
+        }
+        Binding inner = binding.ofView(view, reference.position());
+        Query query = (Query) Parser.parseStatement(view.query().sql());
+        BoundRel bound =
+                new QueryBinder(inner).bind(query, Scope.empty(new Closure(), List.of()), true);
+        List<OutputColumn> columns = new ArrayList<>();
+        for (int i = 0; i < view.columns().size(); i++) {
+            columns.add(
+                    new OutputColumn(
+                            view.columns().get(i).name(),
+                            bound.columns().get(i).type(),
+                            view.oid(),
+                            i + 1));
+        }
+        TableExpression.TableAlias alias = reference.alias();
+        return named(
+                new BoundRel(bound.rel(), columns),
+                view.name(),
+                alias,
+                alias == null ? view.schema() : null);
+    }
+
+    /// 42P01 where it does not exist.
+    public Relation relation(QualifiedName name) {
+        StoredQuery.Source source = binding.source(BoundSql.id(name));
+        if (source != null) {
+            return Sources.relation(source, binding.context().schema());
+        }
+        List<String> qualifier = name.qualifier();
+        String schema = qualifier.isEmpty() ? null : qualifier.getLast();
+        Relation relation =
+                binding.context()
+                        .schema()
+                        .find(schema, name.last(), binding.context().searchPath());
+        if (relation == null) {
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_TABLE,
+                    "relation \"" + String.join(".", name.parts()) + "\" does not exist",
+                    name.position());
+        }
+        return relation;
+    }
+
+    Item scan(Relation relation, TableExpression.@Nullable TableAlias alias, boolean withKey) {
+        List<OutputColumn> columns = new ArrayList<>();
+        List<? extends RelationColumn> visible =
+                relation instanceof TableDescriptor each
+                        ? each.visibleColumns()
+                        : relation.columns();
+        for (RelationColumn column : visible) {
+            columns.add(
+                    new OutputColumn(
+                            column.name(),
+                            column.type(),
+                            relation.oid(),
+                            column instanceof ColumnDescriptor described
+                                    ? described.id()
+                                    : columns.size() + 1));
+        }
+        TableDescriptor table = relation instanceof TableDescriptor itself ? itself : null;
+        boolean keyed = withKey && table != null;
+        String name = alias == null ? relation.name() : alias.name().text();
+        Rel rel = new Rel.Scan(relation, name, keyed);
+        Item item =
+                named(
+                        new BoundRel(rel, columns),
+                        relation.name(),
+                        alias,
+                        alias == null ? relation.schema() : null,
+                        table,
+                        keyed ? relation.columns().size() : -1);
+        List<Scope.Column> hidden = SystemColumns.of(relation, name);
+        return new Item(
+                item.rel(),
+                item.tables().stream().map(each -> each.withHidden(hidden)).toList(),
+                item.columns());
+    }
+
+    /// Rows under the names of a relation, whose columns are computed from them.
+    ///
+    /// @param keyed the table whose keys follow its columns in the rows, so that they can be locked; else null
+    Item named(
+            Rel rel,
+            Relation relation,
+            List<Target.Seen> seen,
+            TableExpression.@Nullable TableAlias alias,
+            @Nullable TableDescriptor keyed) {
+        int keySlot = keyed == null ? -1 : keyed.columns().size();
+        List<OutputColumn> outputs = new ArrayList<>();
+        for (Target.Seen column : seen) {
+            outputs.add(
+                    new OutputColumn(
+                            column.name(),
+                            column.value().type(),
+                            relation.oid(),
+                            outputs.size() + 1));
+        }
+        Item item =
+                named(
+                        new BoundRel(rel, outputs),
+                        relation.name(),
+                        alias,
+                        alias == null ? relation.schema() : null,
+                        null,
+                        keySlot);
+        // The names stand for slots of the view's row; there is only the table's.
+        UnaryOperator<Expr> computed =
+                expr -> expr instanceof Expr.ColumnRef slot ? seen.get(slot.slot()).value() : expr;
+        Scope.Table table = item.tables().getFirst();
+        List<Scope.Column> columns =
+                table.columns().stream().map(column -> column.mapped(computed)).toList();
+        return new Item(
+                rel,
+                List.of(
+                        new Scope.Table(table.alias(), table.schema(), columns, keyed, keySlot)
+                                .withHidden(
+                                        relation instanceof TablePart part
+                                                ? Partitions.hiddenOf(
+                                                        part,
+                                                        table.alias(),
+                                                        new TableExpressions(binding))
+                                                : List.of())),
+                columns);
+    }
+
+    private Item subquery(TableExpression.Subquery subquery, Scope base) {
+        BoundRel bound = queries.bind(subquery.query(), base, true);
+        return named(bound, "", subquery.alias(), null);
+    }
+
+    Item named(
+            BoundRel rel,
+            String defaultName,
+            TableExpression.@Nullable TableAlias alias,
+            @Nullable String schema) {
+        return named(rel, defaultName, alias, schema, null, -1);
+    }
+
+    private Item named(
+            BoundRel rel,
+            String defaultName,
+            TableExpression.@Nullable TableAlias alias,
+            @Nullable String schema,
+            @Nullable TableDescriptor table,
+            int keySlot) {
+        String name = alias == null ? defaultName : alias.name().text();
+        List<Name> renamed = alias == null ? List.of() : alias.columns();
+        if (renamed.size() > rel.columns().size()) {
+            throw Errors.error(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    "table \""
+                            + name
+                            + "\" has "
+                            + rel.columns().size()
+                            + " columns available but "
+                            + renamed.size()
+                            + " columns specified",
+                    renamed.getFirst().position());
+        }
+        List<Scope.Column> columns = new ArrayList<>();
+        for (int i = 0; i < rel.columns().size(); i++) {
+            OutputColumn column = rel.columns().get(i);
+            columns.add(
+                    new Scope.Column(
+                            i < renamed.size() ? renamed.get(i).text() : column.name(),
+                            new Expr.ColumnRef(i, column.type()),
+                            column.tableOid(),
+                            column.columnNumber(),
+                            name.isEmpty() ? null : name));
+        }
+        List<Scope.Table> tables =
+                name.isEmpty()
+                        ? List.of()
+                        : List.of(new Scope.Table(name, schema, columns, table, keySlot));
+        return new Item(rel.rel(), tables, columns);
+    }
+
+    /// The left item followed by the right one, which may be lateral to it.
+    public Item joined(JoinKind kind, Item left, Item right, Expr condition) {
+        Rel rel =
+                right.lateral().isEmpty()
+                        ? new Rel.Join(kind, left.rel(), right.rel(), condition)
+                        : new Rel.Lateral(
+                                kind, left.rel(), right.rel(), right.lateral(), condition);
+        Item shifted = shifted(right, left.width());
+        List<Scope.Table> tables = new ArrayList<>(left.tables());
+        if (kind == JoinKind.RIGHT || kind == JoinKind.FULL) {
+            tables.replaceAll(Scope.Table::optional);
+        }
+        boolean optional = kind == JoinKind.LEFT || kind == JoinKind.FULL;
+        for (Scope.Table table : shifted.tables()) {
+            tables.add(optional ? table.optional() : table);
+        }
+        List<Scope.Column> columns = new ArrayList<>(left.columns());
+        columns.addAll(shifted.columns());
+        return new Item(rel, tables, columns);
+    }
+
+    /// The names of an item whose row begins at a slot further right.
+    static Item shifted(Item item, int by) {
+        return new Item(
+                item.rel(),
+                item.tables().stream()
+                        .map(table -> table.mapped(expr -> Exprs.shift(expr, by), by))
+                        .toList(),
+                item.columns().stream()
+                        .map(column -> column.mapped(expr -> Exprs.shift(expr, by)))
+                        .toList(),
+                item.lateral());
+    }
+
+    static void checkNames(Item left, Item right, int position) {
+        for (Scope.Table one : left.tables()) {
+            for (Scope.Table other : right.tables()) {
+                boolean sameSchema =
+                        one.schema() == null
+                                || other.schema() == null
+                                || one.schema().equals(other.schema());
+                if (one.alias().equals(other.alias()) && sameSchema) {
+                    throw Errors.error(
+                            ErrorCode.DUPLICATE_ALIAS,
+                            "table name \"" + one.alias() + "\" specified more than once",
+                            position);
+                }
+            }
+        }
+    }
+}

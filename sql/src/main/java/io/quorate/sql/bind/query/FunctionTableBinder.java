@@ -1,0 +1,174 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.query.FromBinder.Item;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.FieldAccess;
+import io.quorate.sql.bind.resolve.OutputNames;
+import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.BoundRel;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.stored.Sources;
+import io.quorate.sql.type.RowTypes;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Functions in FROM: each gives one column, or those of its records.
+final class FunctionTableBinder {
+    private final Binding binding;
+    private final FromBinder from;
+
+    FunctionTableBinder(Binding binding, FromBinder from) {
+        this.binding = binding;
+        this.from = from;
+    }
+
+    Item bind(TableExpression.FunctionTable table, Scope base) {
+        ExpressionBinder expressions = new ExpressionBinder(binding, base, Place.FROM);
+        List<TableExpression.TableFunction> functions = table.calls();
+        TableExpression.TableAlias alias = table.alias();
+        List<Expr> calls = new ArrayList<>();
+        List<Expr> values = new ArrayList<>();
+        List<OutputColumn> columns = new ArrayList<>();
+        for (TableExpression.TableFunction function : functions) {
+            Expr call = call(function, expressions);
+            for (Expr argument : call.children()) {
+                Selection.refuseSets(List.of(List.of(argument)), "arguments", table.position());
+            }
+            Expr row = new Expr.ColumnRef(calls.size(), call.type());
+            calls.add(call);
+            binding.record(found -> found.firstColumn(written(function), columns.size()));
+            if (BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion) {
+                addStored(
+                        Check.present(
+                                binding.source(expansion.source()),
+                                "the range table has the entry"),
+                        row,
+                        values,
+                        columns);
+                continue;
+            }
+            List<RowTypes.Field> fields = fields(function, call);
+            if (!fields.isEmpty()) {
+                boolean defined = !function.columns().isEmpty();
+                values.addAll(
+                        defined ? FieldAccess.ofJson(row, fields) : FieldAccess.all(row, fields));
+                fields.forEach(
+                        field -> columns.add(OutputColumn.computed(field.name(), field.type())));
+                continue;
+            }
+            String name =
+                    alias != null && functions.size() == 1
+                            ? alias.name().text()
+                            : OutputNames.of(function.call());
+            values.add(row);
+            columns.add(OutputColumn.computed(resultName(call, name), call.type()));
+        }
+        if (table.ordinality()) {
+            refuseDefinitions(table);
+            values.add(new Expr.ColumnRef(calls.size(), SqlType.INT8));
+            columns.add(OutputColumn.computed("ordinality", SqlType.INT8));
+        }
+        String name = OutputNames.of(written(functions.getFirst()));
+        Rel rel =
+                new Rel.TableFunction(
+                        alias == null ? name : alias.name().text(), calls, table.ordinality());
+        boolean plain = values.stream().allMatch(Expr.ColumnRef.class::isInstance);
+        BoundRel bound = new BoundRel(plain ? rel : new Rel.Project(rel, values), columns);
+        Item item = from.named(bound, name, alias, null);
+        boolean single = functions.size() == 1 && !table.ordinality();
+        return single && calls.getFirst().type().kind() != TypeKind.RECORD ? valued(item) : item;
+    }
+
+    /// The table's name means the value of its only column.
+    private static Item valued(Item item) {
+        List<Scope.Table> tables =
+                item.tables().stream().map(table -> table.withWhole(Scope.WholeRow.VALUE)).toList();
+        return new Item(item.rel(), tables, item.columns(), item.lateral());
+    }
+
+    private static Expression written(TableExpression.TableFunction function) {
+        return BoundSql.read(function.call()) instanceof BoundSql.Expansion expansion
+                ? expansion.call()
+                : function.call();
+    }
+
+    /// Adds the attributes that a composite result had when the query was stored; NULL for dropped ones.
+    private static void addStored(
+            StoredQuery.Source source, Expr row, List<Expr> values, List<OutputColumn> columns) {
+        int[] positions = Sources.positions(source, row.type());
+        for (int i = 0; i < positions.length; i++) {
+            values.add(
+                    positions[i] < 0
+                            ? Expr.Constant.nullOf(SqlType.TEXT)
+                            : FieldAccess.of(row, row.type().fields().get(positions[i]).name(), 0));
+            columns.add(
+                    OutputColumn.computed(source.columns().get(i).name(), values.getLast().type()));
+        }
+    }
+
+    private Expr call(TableExpression.TableFunction function, ExpressionBinder expressions) {
+        Expr call =
+                new Coercer(binding)
+                        .settled(expressions.bind(function.call()), function.position());
+        boolean undefined =
+                call.type().sameTypeAs(SqlType.RECORD) && RowTypes.fieldsOf(call.type()) == null;
+        if (undefined == function.columns().isEmpty()) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "a column definition list is "
+                            + (undefined ? "required" : "only allowed")
+                            + " for functions returning \"record\"",
+                    function.position());
+        }
+        return call;
+    }
+
+    /// Of the records that the function answers; none where it answers plain values.
+    private static List<RowTypes.Field> fields(TableExpression.TableFunction function, Expr call) {
+        if (function.columns().isEmpty()) {
+            List<RowTypes.Field> fields = RowTypes.fieldsOf(call.type());
+            return fields == null ? List.of() : fields;
+        }
+        return function.columns().stream()
+                .map(column ->
+                        new RowTypes.Field(column.name().text(), TypeBinder.resolve(column.type())))
+                .toList();
+    }
+
+    private static void refuseDefinitions(TableExpression.FunctionTable table) {
+        boolean defined =
+                table.functions().stream().anyMatch(function -> !function.columns().isEmpty());
+        if (defined && !table.rowsFrom()) {
+            throw Errors.error(
+                            ErrorCode.SYNTAX_ERROR,
+                            "WITH ORDINALITY cannot be used with a column definition list",
+                            table.position())
+                    .withHint("Put the column definition list inside ROWS FROM().");
+        }
+    }
+
+    /// A function with one OUT parameter gives its column that name.
+    private String resultName(Expr call, String otherwise) {
+        if (call instanceof Expr.Call each
+                && binding.functions().byOid(each.callee().oid()) instanceof SqlFunction function
+                && function.parameters().output() != null) {
+            return function.parameters().output();
+        }
+        return otherwise;
+    }
+}

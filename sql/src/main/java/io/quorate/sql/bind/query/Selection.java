@@ -1,0 +1,205 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.resolve.FieldAccess;
+import io.quorate.sql.bind.resolve.OutputNames;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.type.RowTypes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The columns of a select list or of RETURNING, with `*` spread out.
+public final class Selection {
+    private Selection() {}
+
+    public record Output(Expr expr, OutputColumn column, int position) {}
+
+    public static List<Output> bind(
+            List<Query.SelectItem> items, ExpressionBinder expressions, boolean settled) {
+        List<Output> outputs = new ArrayList<>();
+        Coercer coercer = new Coercer(expressions.binding());
+        for (Query.SelectItem item : items) {
+            if (item.expression() instanceof Expression.Star star) {
+                outputs.addAll(star(star, expressions));
+                continue;
+            }
+            if (item.expression() instanceof Expression.Indirection fields
+                    && fields.accessors().getLast() instanceof Expression.Accessor.AllFields) {
+                outputs.addAll(fields(fields, expressions));
+                continue;
+            }
+            Expr expr = expressions.bind(item.expression());
+            int position = item.expression().position();
+            if (settled) {
+                expr = coercer.settled(expr, position);
+            }
+            outputs.add(new Output(expr, column(item, expr, expressions), position));
+        }
+        return outputs;
+    }
+
+    /// `(record).*`.
+    private static List<Output> fields(
+            Expression.Indirection written, ExpressionBinder expressions) {
+        int position = written.position();
+        Expr value = expressions.bind(written.base());
+        if (written.accessors().size() == 1 && value instanceof Expr.Row row) {
+            return columns(row, position);
+        }
+        List<RowTypes.Field> fields = RowTypes.fieldsOf(value.type());
+        if (written.accessors().size() > 1 || fields == null) {
+            throw Errors.unsupported("the fields of such a value", position);
+        }
+        List<Output> outputs = new ArrayList<>();
+        List<Expr> values = FieldAccess.all(value, fields);
+        for (int i = 0; i < fields.size(); i++) {
+            OutputColumn column = OutputColumn.computed(fields.get(i).name(), fields.get(i).type());
+            outputs.add(new Output(values.get(i), column, position));
+        }
+        return outputs;
+    }
+
+    private static List<Output> columns(Expr.Row row, int position) {
+        List<Output> outputs = new ArrayList<>();
+        for (int i = 0; i < row.children().size(); i++) {
+            Expr child = row.children().get(i);
+            String name = row.names().isEmpty() ? "f" + (i + 1) : row.names().get(i);
+            outputs.add(new Output(child, OutputColumn.computed(name, child.type()), position));
+        }
+        return outputs;
+    }
+
+    private static OutputColumn column(
+            Query.SelectItem item, Expr expr, ExpressionBinder expressions) {
+        String name = OutputNames.of(item);
+        expressions.binding().record(found -> found.outputName(item, name));
+        if (item.expression() instanceof Expression.ColumnReference reference) {
+            Scope.Column column = expressions.lookup(reference);
+            if (column != null) {
+                return new OutputColumn(name, expr.type(), column.tableOid(), column.number());
+            }
+        }
+        return OutputColumn.computed(name, expr.type());
+    }
+
+    private static List<Output> star(Expression.Star star, ExpressionBinder expressions) {
+        List<Output> outputs = new ArrayList<>();
+        List<Scope.Column> columns = columnsOf(star, expressions.scope());
+        expressions
+                .binding()
+                .record(found ->
+                        found.columns(star, columns.stream().map(Scope.Column::resolved).toList()));
+        for (Scope.Column column : columns) {
+            StatementMemory.addToPlan(2 * StatementMemory.EXPRESSION_BYTES);
+            Expr expr = expressions.placed(column, star.position());
+            outputs.add(
+                    new Output(
+                            expr,
+                            new OutputColumn(
+                                    column.name(), expr.type(), column.tableOid(), column.number()),
+                            star.position()));
+        }
+        return outputs;
+    }
+
+    static List<Scope.Column> columnsOf(Expression.Star star, Scope scope) {
+        List<String> qualifier = star.qualifier();
+        if (qualifier.isEmpty()) {
+            if (scope.tables().isEmpty() && scope.columns().isEmpty()) {
+                throw Errors.error(
+                        ErrorCode.SYNTAX_ERROR,
+                        "SELECT * with no tables specified is not valid",
+                        star.position());
+            }
+            return scope.columns();
+        }
+        String schema = qualifier.size() > 1 ? qualifier.get(qualifier.size() - 2) : null;
+        List<Scope.Column> columns = scope.findAll(schema, qualifier.getLast(), star.position());
+        if (columns == null) {
+            throw ExpressionBinder.missingTable(qualifier.getLast(), star.position());
+        }
+        return columns;
+    }
+
+    /// The output column that an item of ORDER BY or GROUP BY means by its number or name alone; -1
+    /// where it means none.
+    static int outputSlot(Expression expression, List<OutputColumn> columns, String clause) {
+        int byNumber = outputNumber(expression, columns.size(), clause);
+        if (byNumber >= 0) {
+            return byNumber;
+        }
+        String name = bareName(expression);
+        if (name == null) {
+            return -1;
+        }
+        for (int i = 0; i < columns.size(); i++) {
+            if (columns.get(i).name().equals(name)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /// As [#outputSlot], by number only.
+    static int outputNumber(Expression expression, int count, String clause) {
+        if (!(expression instanceof Expression.NumberLiteral number)) {
+            if (expression instanceof Expression.StringLiteral
+                    || expression instanceof Expression.BooleanLiteral) {
+                throw Errors.error(
+                        ErrorCode.SYNTAX_ERROR,
+                        "non-integer constant in " + clause,
+                        expression.position());
+            }
+            return -1;
+        }
+        if (!number.isInteger()) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "non-integer constant in " + clause,
+                    expression.position());
+        }
+        // More digits than any select list has columns.
+        int position = number.text().length() > 6 ? -1 : Integer.parseInt(number.text());
+        if (position < 1 || position > count) {
+            throw Errors.error(
+                    ErrorCode.INVALID_COLUMN_REFERENCE,
+                    clause + " position " + number.text() + " is not in select list",
+                    expression.position());
+        }
+        return position - 1;
+    }
+
+    static @Nullable String bareName(Expression expression) {
+        return expression instanceof Expression.ColumnReference column && column.parts().size() == 1
+                ? column.last()
+                : null;
+    }
+
+    /// Whether a set stands somewhere in the expression.
+    static boolean containsSet(Expr expr) {
+        return Exprs.any(
+                expr, each -> each instanceof Expr.Call call && call.callee().returnsSet());
+    }
+
+    public static void refuseSets(List<List<Expr>> rows, String place, int position) {
+        for (List<Expr> row : rows) {
+            for (Expr expr : row) {
+                if (containsSet(expr)) {
+                    throw Errors.error(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "set-returning functions are not allowed in " + place,
+                            position);
+                }
+            }
+        }
+    }
+}

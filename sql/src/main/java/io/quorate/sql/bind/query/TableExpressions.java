@@ -1,0 +1,142 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The expressions that a table's descriptor holds as bound SQL: defaults and CHECK constraints.
+public final class TableExpressions {
+    private final Binding binding;
+    private final Coercer coercer;
+
+    public TableExpressions(Binding binding) {
+        this.binding = binding;
+        this.coercer = new Coercer(binding);
+    }
+
+    /// The default of a column; NULL where it has none, and where it is computed later.
+    public Expr defaultOf(ColumnDescriptor column) {
+        if (column.isGenerated()) {
+            return Constant.nullOf(column.type());
+        }
+        String sql = column.defaultSql();
+        DomainType domain = binding.context().schema().domain(column.domain());
+        if (sql == null && domain != null) {
+            sql = domain.defaultSql();
+        }
+        return sql == null
+                ? Constant.nullOf(column.type())
+                : defaultOf(Parser.parseExpression(sql), column);
+    }
+
+    public Expr defaultOf(Expression expression, ColumnDescriptor column) {
+        Scope nothing = Scope.empty(new Closure(), List.of());
+        Expr bound = new ExpressionBinder(binding, nothing, Place.DEFAULT).bind(expression);
+        return coercer.toColumn(bound, column.type(), column.name(), expression.position());
+    }
+
+    /// What a row of the table must satisfy, in the order in which it is checked.
+    public List<BoundCheck> checksOf(TableDescriptor table) {
+        List<CheckDescriptor> sorted = new ArrayList<>(table.checks());
+        sorted.sort(Comparator.comparing(CheckDescriptor::name));
+        List<BoundCheck> checks = new ArrayList<>(Partitions.routeOf(table, this));
+        for (CheckDescriptor check : sorted) {
+            Expression expression = Parser.parseExpression(check.expressionSql());
+            checks.add(new BoundCheck(check.name(), check(expression, table)));
+        }
+        return checks;
+    }
+
+    /// What the computed columns of a table are, in their order.
+    public List<Assignment> generatedOf(TableDescriptor table) {
+        return generatedOf(table, _ -> true);
+    }
+
+    private List<Assignment> generatedOf(
+            TableDescriptor table, Predicate<ColumnDescriptor> wanted) {
+        List<Assignment> generated = new ArrayList<>();
+        for (int i = 0; i < table.columns().size(); i++) {
+            ColumnDescriptor column = table.columns().get(i);
+            String sql = column.defaultSql();
+            if (column.isGenerated() && sql != null && wanted.test(column)) {
+                Expression expression = Parser.parseExpression(sql);
+                Expr value = generated(expression, column, table);
+                generated.add(new Assignment(i, new Domains(binding).checked(value, column)));
+            }
+        }
+        return generated;
+    }
+
+    /// A scan that knows the table's hidden columns.
+    Rel.Scan withHidden(Rel.Scan scan) {
+        if (!(scan.relation() instanceof TableDescriptor table)
+                || table.visibleColumns().size() == table.columns().size()) {
+            return scan;
+        }
+        // The entries of an index with unbound text may have been computed under other settings.
+        List<Assignment> hidden =
+                generatedOf(
+                        table,
+                        column -> column.isHidden() && !UnboundText.isMarked(column.defaultSql()));
+        return new Rel.Scan(table, scan.alias(), scan.withKey(), hidden);
+    }
+
+    public Expr generated(Expression expression, ColumnDescriptor column, TableDescriptor table) {
+        ExpressionBinder expressions =
+                new ExpressionBinder(binding, scopeOf(table), Place.GENERATED);
+        return coercer.toColumn(
+                expressions.bind(expression), column.type(), column.name(), expression.position());
+    }
+
+    /// The columns of a table, over its row.
+    public Scope scopeOf(TableDescriptor table) {
+        return new FromBinder(binding, new QueryBinder(binding), false)
+                .scan(table, null, false)
+                .scope(Scope.empty(new Closure(), List.of()));
+    }
+
+    /// An expression or condition for an index, over the table's row.
+    public Expr ofIndex(Expression expression, boolean isPredicate, TableDescriptor table) {
+        return ofIndex(expression, isPredicate, scopeOf(table));
+    }
+
+    /// @param names the columns, perhaps under other names
+    public Expr ofIndex(Expression expression, boolean isPredicate, Scope names) {
+        Place place = isPredicate ? Place.INDEX_PREDICATE : Place.INDEX;
+        ExpressionBinder expressions = new ExpressionBinder(binding, names, place);
+        return isPredicate
+                ? expressions.bindCondition(expression, "WHERE")
+                : coercer.settled(expressions.bind(expression), expression.position());
+    }
+
+    public Expr check(Expression expression, TableDescriptor table) {
+        FromBinder.Item item =
+                new FromBinder(binding, new QueryBinder(binding), false).scan(table, null, false);
+        Scope scope = item.scope(Scope.empty(new Closure(), List.of()));
+        Expr condition =
+                new ExpressionBinder(binding, scope, Place.CHECK)
+                        .bindCondition(expression, "CHECK");
+        Check.that(
+                item.width() == table.columns().size(), "a check stands over the table's columns");
+        return condition;
+    }
+}

@@ -1,0 +1,108 @@
+package io.quorate.sql.bind.query;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.TableExpression.TableAlias;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a statement writes to: a table, under its own name or seen through views.
+///
+/// @param named the table or the outermost view
+/// @param columns what can be named, over the table's row
+/// @param conditions that rows satisfy which the views show
+/// @param checks that new rows must satisfy, by the name of the view that asks for them
+public record Target(
+        TableDescriptor table,
+        Relation named,
+        List<Seen> columns,
+        List<BoundCheck> conditions,
+        List<BoundCheck> checks) {
+    /// A column under the name that it has there.
+    public record Seen(String name, Expr value) {}
+
+    /// What a message calls the change.
+    public enum Verb {
+        INSERT("insert into", "inserting into", "INSERT"),
+        UPDATE("update", "updating", "UPDATE"),
+        DELETE("delete from", "deleting from", "DELETE");
+
+        final String words;
+        final String doing;
+        final String event;
+
+        Verb(String words, String doing, String event) {
+            this.words = words;
+            this.doing = doing;
+            this.event = event;
+        }
+    }
+
+    public static Target of(TableDescriptor table) {
+        List<Seen> columns = new ArrayList<>();
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            columns.add(new Seen(column.name(), new Expr.ColumnRef(columns.size(), column.type())));
+        }
+        return new Target(table, table, columns, List.of(), List.of());
+    }
+
+    /// The rows under the names of the target.
+    ///
+    /// @param withKey as in [FromBinder#scan]
+    public FromBinder.Item item(FromBinder from, @Nullable TableAlias alias, boolean withKey) {
+        FromBinder.Item scan = from.scan(table, named == table ? alias : null, withKey);
+        if (named == table) {
+            return from.withHidden(scan);
+        }
+        Rel rel = from.withHidden(scan).rel();
+        if (!conditions.isEmpty()) {
+            List<Expr> all = conditions.stream().map(BoundCheck::condition).toList();
+            rel = new Rel.Filter(rel, Exprs.and(all));
+        }
+        return from.named(rel, named, columns, alias, withKey ? table : null);
+    }
+
+    /// Where the target's column stands among those that can be named.
+    public int ordinal(DataStatement.Target written) {
+        String name = written.column().text();
+        for (int i = 0; i < columns.size(); i++) {
+            if (columns.get(i).name().equals(name)) {
+                return i;
+            }
+        }
+        throw Errors.error(
+                ErrorCode.UNDEFINED_COLUMN,
+                "column \"" + name + "\" of relation \"" + named.name() + "\" does not exist",
+                written.position());
+    }
+
+    /// The column of the table behind one that can be named; 0A000 where it is computed by a view.
+    public int position(int ordinal, Verb verb, int position) {
+        Seen column = columns.get(ordinal);
+        if (column.value() instanceof Expr.ColumnRef reference
+                && reference.slot() < table.visibleColumns().size()) {
+            return reference.slot();
+        }
+        throw Errors.error(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "cannot "
+                                + verb.words
+                                + " column \""
+                                + column.name()
+                                + "\" of view \""
+                                + named.name()
+                                + "\"",
+                        position)
+                .withDetail(
+                        "View columns that are not columns of their base relation are not updatable.");
+    }
+}

@@ -1,0 +1,242 @@
+package io.quorate.sql.bind.resolve;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.cast.Casts;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Brings expressions to types.
+public final class Coercer {
+    private final Binding binding;
+
+    public Coercer(Binding binding) {
+        this.binding = binding;
+    }
+
+    public static boolean isUnknown(Expr expr) {
+        return expr.type().kind() == TypeKind.UNKNOWN;
+    }
+
+    /// To what a function or operator asks for, which was chosen so that there is a way. The
+    /// pseudo-types take anything.
+    public Expr toArgument(Expr expr, SqlType type, int position) {
+        if (type.kind() == TypeKind.PSEUDO) {
+            return expr instanceof Expr.Row ? settled(expr, position) : expr;
+        }
+        return to(expr, type, CastContext.IMPLICIT, position);
+    }
+
+    public List<Expr> toArguments(List<Expr> expressions, List<SqlType> types, int position) {
+        List<Expr> coerced = new ArrayList<>();
+        for (int i = 0; i < expressions.size(); i++) {
+            coerced.add(toArgument(expressions.get(i), types.get(i), position));
+        }
+        return coerced;
+    }
+
+    /// 42846 where there is no way.
+    public Expr to(Expr expr, SqlType type, CastContext context, int position) {
+        Expr coerced = toOrNull(expr, type, context, position);
+        if (coerced == null) {
+            throw Errors.error(
+                    ErrorCode.CANNOT_COERCE,
+                    "cannot cast type " + expr.type().format() + " to " + type.format(),
+                    position);
+        }
+        return coerced;
+    }
+
+    /// Null where the context allows no way.
+    public @Nullable Expr toOrNull(Expr expr, SqlType type, CastContext context, int position) {
+        SqlType source = expr.type();
+        if (source.sameTypeAs(type) && (type.typmod() == -1 || type.typmod() == source.typmod())) {
+            return expr instanceof Expr.Row ? settled(expr, position) : expr;
+        }
+        if (expr instanceof Expr.Row row && !type.fields().isEmpty()) {
+            return record(row, type, context, position);
+        }
+        if (expr instanceof Expr.Parameter parameter
+                && isUnknown(expr)
+                && binding.literals().has(parameter)) {
+            Coercion coercion = Errors.at(position, () -> Casts.find(source, type, context));
+            return coercion == null ? null : binding.literals().settle(parameter, type, coercion);
+        }
+        if (expr instanceof Expr.Parameter parameter && isUnknown(expr)) {
+            Expr settled = binding.parameters().settle(parameter.index(), type, position);
+            return type.typmod() == -1 ? settled : toOrNull(settled, type, context, position);
+        }
+        if (expr instanceof Expr.ArrayOf array && context == CastContext.EXPLICIT) {
+            Expr elements = arrayElements(array, type, position);
+            if (elements != null) {
+                return elements;
+            }
+        }
+        if (expr instanceof Constant constant && isWidening(source, type)) {
+            return new Constant(constant.value(), type);
+        }
+        if (expr instanceof Expr.Parameter parameter && isWidening(source, type)) {
+            return new Expr.Parameter(parameter.index(), type);
+        }
+        Coercion coercion = Errors.at(position, () -> Casts.find(source, type, context));
+        if (coercion == null) {
+            return null;
+        }
+        if (expr instanceof Constant constant && isUnknown(expr)) {
+            binding.literals().read(type, coercion);
+            Constant typed =
+                    new Constant(
+                            Errors.at(
+                                    position,
+                                    () ->
+                                            coercion.apply(
+                                                    constant.value(), binding.context().format())),
+                            type);
+            binding.record(found -> found.typed(constant, typed));
+            return typed;
+        }
+        if (expr instanceof Constant constant && constant.value() == null) {
+            return Constant.nullOf(type);
+        }
+        return new Expr.Cast(expr, type, coercion, context == CastContext.EXPLICIT);
+    }
+
+    /// Whether every integer of the first type is the same datum of the second.
+    private static boolean isWidening(SqlType source, SqlType type) {
+        return switch (source.kind()) {
+            case INT2 -> type.kind() == TypeKind.INT4 || type.kind() == TypeKind.INT8;
+            case INT4 -> type.kind() == TypeKind.INT8;
+            default -> false;
+        };
+    }
+
+    /// `ARRAY[…]::t[]` casts each element.
+    private @Nullable Expr arrayElements(Expr.ArrayOf array, SqlType type, int position) {
+        SqlType element = type.elementWithTypmod();
+        if (type.kind() != TypeKind.ARRAY || element == null) {
+            return null;
+        }
+        List<Expr> elements = new ArrayList<>();
+        for (Expr each : array.children()) {
+            Expr coerced =
+                    toOrNull(
+                            each,
+                            each instanceof Expr.ArrayOf ? type : element,
+                            CastContext.EXPLICIT,
+                            position);
+            if (coerced == null) {
+                return null;
+            }
+            elements.add(coerced);
+        }
+        return new Expr.ArrayOf(elements, type);
+    }
+
+    /// For a place that takes a condition; 42804 where it is not one.
+    ///
+    /// @param place as the message names it, such as `WHERE`
+    public Expr toBoolean(Expr expr, String place, int position) {
+        Expr coerced = toOrNull(expr, SqlType.BOOL, CastContext.IMPLICIT, position);
+        if (coerced == null) {
+            throw Errors.error(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "argument of "
+                            + place
+                            + " must be type boolean, not type "
+                            + expr.type().format(),
+                    position);
+        }
+        return coerced;
+    }
+
+    /// For a value that goes into a column.
+    public Expr toColumn(Expr expr, SqlType type, String column, int position) {
+        Expr coerced = toOrNull(expr, type, CastContext.ASSIGNMENT, position);
+        if (coerced == null) {
+            throw Errors.error(
+                            ErrorCode.DATATYPE_MISMATCH,
+                            "column \""
+                                    + column
+                                    + "\" is of type "
+                                    + type.withTypmod(-1).format()
+                                    + " but expression is of type "
+                                    + expr.type().withTypmod(-1).format(),
+                            position)
+                    .withHint("You will need to rewrite or cast the expression.");
+        }
+        return coerced;
+    }
+
+    /// `ROW(…)` as a value of a composite type: each field goes its own way.
+    private Expr record(Expr.Row row, SqlType type, CastContext context, int position) {
+        List<SqlType.Field> fields = type.fields();
+        int given = row.children().size();
+        if (given != fields.size()) {
+            throw noRecord(row, type, position)
+                    .withDetail(
+                            given < fields.size()
+                                    ? "Input has too few columns."
+                                    : "Input has too many columns.");
+        }
+        List<Expr> children = new ArrayList<>();
+        for (int i = 0; i < given; i++) {
+            Expr child = row.children().get(i);
+            Expr coerced = toOrNull(child, fields.get(i).type(), context, position);
+            if (coerced == null) {
+                throw noRecord(row, type, position)
+                        .withDetail(
+                                "Cannot cast type "
+                                        + child.type().format()
+                                        + " to "
+                                        + fields.get(i).type().format()
+                                        + " in column "
+                                        + (i + 1)
+                                        + ".");
+            }
+            children.add(coerced);
+        }
+        binding.record(found -> found.composite(row, type));
+        return new Expr.Row(children, type);
+    }
+
+    private static QuorateException noRecord(Expr.Row row, SqlType type, int position) {
+        return Errors.error(
+                ErrorCode.CANNOT_COERCE,
+                "cannot cast type " + row.type().format() + " to " + type.format(),
+                position);
+    }
+
+    /// What is unknown at the end of a select list is text, also in a row.
+    public Expr settled(Expr expr, int position) {
+        if (expr instanceof Expr.Row row) {
+            return row.withChildren(
+                    row.children().stream().map(each -> settled(each, position)).toList());
+        }
+        return isUnknown(expr) ? to(expr, SqlType.TEXT, CastContext.IMPLICIT, position) : expr;
+    }
+
+    /// To the type that several expressions share; the message is [CommonType]'s kind.
+    public Expr toCommon(Expr expr, SqlType type, String context, int position) {
+        Expr coerced = toOrNull(expr, type, CastContext.IMPLICIT, position);
+        if (coerced == null) {
+            throw new QuorateException(
+                            ErrorCode.CANNOT_COERCE,
+                            context
+                                    + " could not convert type "
+                                    + expr.type().format()
+                                    + " to "
+                                    + type.format())
+                    .withPosition(position);
+        }
+        return coerced;
+    }
+}

@@ -1,0 +1,123 @@
+package io.quorate.sql.bind.resolve;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeNames;
+import io.quorate.sql.type.Typmods;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a written type name means.
+public final class TypeBinder {
+    private TypeBinder() {}
+
+    /// A built-in type; 42704 where there is no such.
+    public static SqlType resolve(TypeName name) {
+        return resolve(name, null);
+    }
+
+    /// The user's type that is written; null where it is a built-in one or none.
+    public static @Nullable TypeDescriptor made(TypeName name, BindContext context) {
+        int oid = BoundSql.id(name.name());
+        if (oid >= 0) {
+            return context.schema().type(oid);
+        }
+        List<String> qualifier = name.name().qualifier();
+        boolean builtIn =
+                qualifier.isEmpty() && TypeNames.resolve(name.name().last(), List.of()) != null;
+        return builtIn
+                ? null
+                : context.schema()
+                        .findType(
+                                qualifier.isEmpty() ? null : qualifier.getLast(),
+                                name.name().last(),
+                                context.searchPath());
+    }
+
+    /// As an expression has it: for a domain its base type. 42704 where there is no such type.
+    public static SqlType resolve(TypeName name, @Nullable BindContext context) {
+        List<String> qualifier = name.name().qualifier();
+        if (name.setOf()) {
+            throw Errors.unsupported("SETOF", name.position());
+        }
+        List<Integer> modifiers = new ArrayList<>();
+        for (Expression modifier : name.modifiers()) {
+            modifiers.add(modifier(modifier));
+        }
+        SqlType type =
+                qualifier.isEmpty() || qualifier.equals(List.of("pg_catalog"))
+                        ? Errors.at(name.position(), () -> resolve(name.name().last(), modifiers))
+                        : null;
+        TypeDescriptor made = type == null && context != null ? made(name, context) : null;
+        if (made instanceof TypeDescriptor.DomainType && name.isArray()) {
+            throw Errors.unsupported("an array of a domain", name.position());
+        }
+        if (made != null) {
+            type = made.type();
+        } else if (type == null && context != null) {
+            type = rowType(name, context);
+        }
+        if (type != null && name.intervalFields() != null) {
+            type = type.withTypmod(Typmods.ofInterval(name.intervalFields().sql(), modifiers));
+        }
+        if (type != null && name.isArray()) {
+            type = SqlType.arrayOf(type);
+        }
+        if (type == null) {
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "type \"" + String.join(".", name.name().parts()) + "\" does not exist",
+                    name.position());
+        }
+        return type;
+    }
+
+    /// The type of a table's rows, which goes by the table's name and oid.
+    private static @Nullable SqlType rowType(TypeName name, BindContext context) {
+        int oid = BoundSql.id(name.name());
+        if (oid >= 0) {
+            return BoundSql.type(oid, context.schema());
+        }
+        List<String> qualifier = name.name().qualifier();
+        Relation relation =
+                context.schema()
+                        .find(
+                                qualifier.isEmpty() ? null : qualifier.getLast(),
+                                name.name().last(),
+                                context.searchPath());
+        return relation instanceof TableDescriptor
+                ? BoundSql.type((int) relation.oid(), context.schema())
+                : null;
+    }
+
+    /// The grammar calls the keyword CHAR bpchar, so a type named char is the catalogs' `"char"`.
+    private static @Nullable SqlType resolve(String name, List<Integer> modifiers) {
+        return name.equals(SqlType.CHAR.name()) ? SqlType.CHAR : TypeNames.resolve(name, modifiers);
+    }
+
+    private static int modifier(Expression expression) {
+        if (expression instanceof Expression.NumberLiteral number && number.isInteger()) {
+            try {
+                return Integer.parseInt(number.text());
+            } catch (NumberFormatException tooLarge) {
+                throw Errors.error(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "type modifier " + number.text() + " is out of range",
+                        expression.position());
+            }
+        }
+        throw Errors.error(
+                ErrorCode.SYNTAX_ERROR,
+                "type modifiers must be simple constants or identifiers",
+                expression.position());
+    }
+}

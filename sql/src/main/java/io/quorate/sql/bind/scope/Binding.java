@@ -1,0 +1,146 @@
+package io.quorate.sql.bind.scope;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.With;
+import io.quorate.sql.stored.Resolution;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the binders of one statement share. For one thread.
+public final class Binding {
+    private final Functions functions;
+    private final BindContext context;
+    private final ParameterTypes parameters;
+    private final OpenLiterals literals;
+    private final @Nullable ViewDescriptor view;
+    private final @Nullable Binding outer;
+    // Looked up by object only, never walked.
+    private final Map<Expr, NamePlace> places = new IdentityHashMap<>();
+    private List<StoredQuery.Source> sources = List.of();
+    private @Nullable Resolution resolution;
+    private int commonTables;
+    private @Nullable With statementWith;
+    private @Nullable Changes changes;
+
+    /// Binds the data-modifying statements in a WITH.
+    public interface Changes {
+        BoundStatement bind(DataStatement change, Scope scope, int position);
+    }
+
+    /// Where a column was named, and how.
+    public record NamePlace(String name, int position) {}
+
+    public Binding(
+            Functions functions,
+            BindContext context,
+            ParameterTypes parameters,
+            OpenLiterals literals) {
+        this.functions = functions;
+        this.context = context;
+        this.parameters = parameters;
+        this.literals = literals;
+        this.view = null;
+        this.outer = null;
+    }
+
+    /// For a stored query; `view` is null if the query is the whole statement.
+    private Binding(Binding outer, StoredQuery query, @Nullable ViewDescriptor view) {
+        this.sources = query.sources();
+        this.resolution = view == null ? outer.resolution : null;
+        this.functions = outer.functions;
+        this.context =
+                new BindContext(outer.context.schema(), query.searchPath(), outer.context.format());
+        this.parameters = outer.parameters;
+        this.literals = outer.literals;
+        this.view = view;
+        this.outer = outer;
+    }
+
+    /// 42P17 where the view is inside itself.
+    public Binding ofView(ViewDescriptor inner, int position) {
+        for (Binding each = this; each != null; each = each.outer) {
+            if (each.view != null && each.view.oid() == inner.oid()) {
+                throw Errors.error(
+                        ErrorCode.INVALID_OBJECT_DEFINITION,
+                        "infinite recursion detected in rules for relation \""
+                                + inner.name()
+                                + "\"",
+                        position);
+            }
+        }
+        return new Binding(this, inner.query(), inner);
+    }
+
+    public Binding ofStored(StoredQuery query) {
+        return new Binding(this, query, null);
+    }
+
+    /// An entry of the stored query's range table; null if there is none at that index.
+    public StoredQuery.@Nullable Source source(int index) {
+        return index >= 0 && index < sources.size() ? sources.get(index) : null;
+    }
+
+    public void recordIn(@Nullable Resolution target) {
+        resolution = target;
+    }
+
+    /// Null unless a definition is being stored or shown.
+    public @Nullable Resolution resolution() {
+        return resolution;
+    }
+
+    public void record(Consumer<Resolution> finding) {
+        if (resolution != null) {
+            finding.accept(resolution);
+        }
+    }
+
+    public Functions functions() {
+        return functions;
+    }
+
+    public BindContext context() {
+        return context;
+    }
+
+    public ParameterTypes parameters() {
+        return parameters;
+    }
+
+    public OpenLiterals literals() {
+        return literals;
+    }
+
+    public int nextCommonTable() {
+        return outer == null ? commonTables++ : outer.nextCommonTable();
+    }
+
+    /// Says which WITH is that of the whole statement: only there may rows be changed.
+    public void allowChangesIn(@Nullable With with, Changes binder) {
+        statementWith = with;
+        changes = binder;
+    }
+
+    /// Null where rows may not be changed in that WITH.
+    public @Nullable Changes changesIn(With with) {
+        return with == statementWith ? changes : null;
+    }
+
+    /// Remembers where a reference stands, for errors found later.
+    public void place(Expr reference, String name, int position) {
+        places.put(reference, new NamePlace(name, position));
+    }
+
+    public @Nullable NamePlace placeOf(Expr reference) {
+        return places.get(reference);
+    }
+}

@@ -1,0 +1,235 @@
+package io.quorate.sql.bind.scope;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.AggregateCall;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GroupingSets;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.catalog.TableDescriptor;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/// Turns a query block into groups: first [#collect] what its expressions need, then make the
+/// relation, then [#regrouped] each expression over it.
+public final class Grouping {
+    /// Where an expression stands that is looked at.
+    private enum Inside {
+        BLOCK,
+        SUBQUERY,
+        DIRECT_ARGUMENT
+    }
+
+    private final Binding binding;
+    private final Scope scope;
+    private final List<List<Expr>> sets;
+    // What the sets are made of, then the columns that those in every set determine.
+    private final List<Expr> groups;
+    private final int written;
+    private final List<AggregateCall> calls = new ArrayList<>();
+    private final IdentityHashMap<AggregateCall, Integer> volatileCalls = new IdentityHashMap<>();
+    private final List<List<Integer>> questions = new ArrayList<>();
+
+    /// @param scope of the block, for the primary keys of its tables
+    /// @param sets of group expressions; at least one
+    public Grouping(Binding binding, Scope scope, List<List<Expr>> sets) {
+        this.binding = binding;
+        this.scope = scope;
+        this.sets = sets;
+        LinkedHashSet<Expr> all = new LinkedHashSet<>();
+        sets.forEach(all::addAll);
+        this.groups = new ArrayList<>(all);
+        this.written = groups.size();
+    }
+
+    /// Notes the aggregates of an expression, and the columns that the groups determine by a primary
+    /// key. 42803 for any other column outside of an aggregate.
+    public void collect(Expr expr) {
+        collect(expr, Inside.BLOCK);
+    }
+
+    private void collect(Expr expr, Inside inside) {
+        if (groups.contains(expr)) {
+            return;
+        }
+        if (expr instanceof Expr.PendingAggregate pending) {
+            if (indexOf(pending) < 0) {
+                if (Exprs.isVolatile(pending)) {
+                    volatileCalls.put(pending.call(), calls.size());
+                }
+                calls.add(pending.call());
+                collectDirect(pending.call());
+            }
+            return;
+        }
+        if (expr instanceof Expr.PendingGrouping pending) {
+            List<Integer> question = question(pending);
+            if (!questions.contains(question)) {
+                questions.add(question);
+            }
+            return;
+        }
+        if (expr instanceof Expr.ColumnRef column) {
+            if (!isDetermined(column)) {
+                throw ungrouped(column, inside);
+            }
+            groups.add(column);
+            return;
+        }
+        if (expr instanceof Expr.Subquery subquery) {
+            subquery.left().forEach(each -> collect(each, inside));
+            subquery.arguments().forEach(each -> collect(each, Inside.SUBQUERY));
+            return;
+        }
+        expr.children().forEach(each -> collect(each, inside));
+    }
+
+    /// Equal calls share a result unless they are volatile. -1 for a call that was not collected.
+    private int indexOf(Expr.PendingAggregate pending) {
+        return Exprs.isVolatile(pending)
+                ? volatileCalls.getOrDefault(pending.call(), -1)
+                : calls.indexOf(pending.call());
+    }
+
+    /// An ordered-set aggregate computes its direct arguments once for a group.
+    private void collectDirect(AggregateCall call) {
+        int direct = Math.max(0, call.function().directArguments());
+        for (Expr argument : call.arguments().subList(0, direct)) {
+            if (sets.size() > 1 && Exprs.any(argument, each -> each instanceof Expr.ColumnRef)) {
+                throw Errors.unsupported(
+                        "a column as a direct argument of "
+                                + call.function().name()
+                                + " with grouping sets",
+                        0);
+            }
+            collect(argument, Inside.DIRECT_ARGUMENT);
+        }
+    }
+
+    /// The places of the arguments among the written groups.
+    private List<Integer> question(Expr.PendingGrouping pending) {
+        List<Integer> question = new ArrayList<>();
+        for (Expr argument : pending.children()) {
+            int place = groups.subList(0, written).indexOf(argument);
+            if (place < 0) {
+                Binding.NamePlace named = binding.placeOf(argument);
+                throw Errors.error(
+                        ErrorCode.GROUPING_ERROR,
+                        "arguments to GROUPING must be grouping expressions of the associated query"
+                                + " level",
+                        named == null ? 0 : named.position());
+            }
+            question.add(place);
+        }
+        return question;
+    }
+
+    private boolean isInEverySet(Expr expr) {
+        return sets.stream().allMatch(set -> set.contains(expr));
+    }
+
+    /// Whether the column's table has a primary key whose columns are in every set.
+    private boolean isDetermined(Expr.ColumnRef column) {
+        for (Scope.Table table : scope.tables()) {
+            TableDescriptor descriptor = table.table();
+            if (descriptor == null || descriptor.hasHiddenRowId() || !has(table, column)) {
+                continue;
+            }
+            boolean all = true;
+            for (int position : descriptor.positionsOf(descriptor.primary())) {
+                all &= isInEverySet(table.row().get(position).expr());
+            }
+            if (all) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean has(Scope.Table table, Expr.ColumnRef column) {
+        return table.row().stream().anyMatch(each -> each.expr().equals(column));
+    }
+
+    private RuntimeException ungrouped(Expr.ColumnRef column, Inside inside) {
+        Binding.NamePlace place = binding.placeOf(column);
+        String name = place == null ? nameOf(column) : place.name();
+        int position = place == null ? 0 : place.position();
+        QuorateException error =
+                Errors.error(
+                        ErrorCode.GROUPING_ERROR,
+                        inside == Inside.SUBQUERY
+                                ? "subquery uses ungrouped column \"" + name + "\" from outer query"
+                                : "column \""
+                                        + name
+                                        + "\" must appear in the GROUP BY clause or be used in an"
+                                        + " aggregate function",
+                        position);
+        return inside == Inside.DIRECT_ARGUMENT
+                ? error.withDetail(
+                        "Direct arguments of an ordered-set aggregate must use only grouped"
+                                + " columns.")
+                : error;
+    }
+
+    private String nameOf(Expr.ColumnRef column) {
+        for (Scope.Table table : scope.tables()) {
+            for (Scope.Column each : table.columns()) {
+                if (each.expr().equals(column)) {
+                    return each.display();
+                }
+            }
+        }
+        return "?";
+    }
+
+    public Rel.Aggregate relation(Rel input) {
+        List<List<Integer>> positions = new ArrayList<>();
+        for (List<Expr> set : sets) {
+            List<Integer> ofSet = new ArrayList<>();
+            for (int i = 0; i < groups.size(); i++) {
+                if (i >= written || set.contains(groups.get(i))) {
+                    ofSet.add(i);
+                }
+            }
+            positions.add(ofSet);
+        }
+        return new Rel.Aggregate(
+                input,
+                List.copyOf(groups),
+                List.copyOf(calls),
+                new GroupingSets(positions, questions));
+    }
+
+    /// The same expression over the rows of the groups.
+    public Expr regrouped(Expr expr) {
+        int group = groups.indexOf(expr);
+        return group >= 0 ? new Expr.ColumnRef(group, expr.type()) : regroupedInside(expr);
+    }
+
+    /// A constant inside an expression is no group, even where GROUP BY names an equal one.
+    private Expr regroupedInside(Expr expr) {
+        if (expr instanceof Expr.PendingAggregate pending) {
+            return new Expr.ColumnRef(groups.size() + indexOf(pending), expr.type());
+        }
+        if (expr instanceof Expr.PendingGrouping pending) {
+            int place = questions.indexOf(question(pending));
+            return new Expr.ColumnRef(groups.size() + calls.size() + place, expr.type());
+        }
+        List<Expr> changed = new ArrayList<>();
+        for (Expr child : expr.children()) {
+            changed.add(child instanceof Expr.Constant ? child : regrouped(child));
+        }
+        return changed.isEmpty() ? expr : expr.withChildren(changed);
+    }
+
+    public static boolean hasAggregate(Expr expr) {
+        return Exprs.any(
+                expr,
+                each ->
+                        each instanceof Expr.PendingAggregate
+                                || each instanceof Expr.PendingGrouping);
+    }
+}

@@ -1,0 +1,560 @@
+package io.quorate.sql.catalog.codec;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Generation;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TableDraft;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
+import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Descriptors as bytes, in the newest version; all versions are read.
+public final class DescriptorCodec {
+    static final int VERSION = 13;
+
+    /// From this version on index columns have an order; before, all were stored ascending.
+    private static final int ORDERS_SINCE = 13;
+
+    /// From this version on expressions and queries are bound SQL.
+    static final int BOUND_SINCE = 12;
+
+    /// From this version on columns may be of domains.
+    private static final int DOMAINS_SINCE = 3;
+
+    /// From this version on columns may be generated and indexes partial.
+    private static final int GENERATED_SINCE = 4;
+
+    /// From this version on indexes say where their keys are; before, tables counted the places.
+    private static final int STORAGE_SINCE = 5;
+
+    /// From this version on tables may be materialised views.
+    private static final int QUERIES_SINCE = 6;
+
+    /// From this version on constraints may be deferrable.
+    private static final int DEFERRALS_SINCE = 7;
+
+    /// From this version on columns tell their dimensions.
+    private static final int DIMENSIONS_SINCE = 8;
+
+    /// From this version on views say what changes they take.
+    private static final int UPDATABLE_SINCE = 8;
+
+    /// Bits that say what a user's type is.
+    private static final int IS_ARRAY = 1;
+
+    private static final int IS_COMPOSITE = 2;
+
+    /// The first oid of users' objects.
+    private static final int USER_OIDS = 16_384;
+
+    /// From this version on tables have foreign keys.
+    private static final int FOREIGN_KEYS_SINCE = 2;
+
+    private static final int STATISTICS_SINCE = 9;
+
+    /// From this version on indexes tell which columns they include.
+    private static final int INCLUDED_SINCE = 10;
+
+    /// From this version on tables may be parted.
+    private static final int PARTITIONS_SINCE = 11;
+
+    /// A comment with what it is about.
+    public record Comment(CommentTarget target, String text) {}
+
+    private DescriptorCodec() {}
+
+    public static ByteSlice write(NamespaceDescriptor namespace) {
+        ByteWriter out = new ByteWriter(32);
+        out.putByte(VERSION);
+        out.putVarLong(namespace.oid());
+        out.putString(namespace.name());
+        return out.toSlice();
+    }
+
+    public static NamespaceDescriptor readNamespace(ByteSlice bytes) {
+        ByteReader in = open(bytes);
+        return new NamespaceDescriptor(in.getVarLong(), in.getString());
+    }
+
+    public static ByteSlice write(TableDescriptor table) {
+        ByteWriter out = new ByteWriter(256);
+        out.putByte(VERSION);
+        out.putVarLong(table.oid());
+        out.putString(table.schema());
+        out.putString(table.name());
+        out.putVarInt(table.version());
+        writeList(table.columns(), out, DescriptorCodec::writeColumn);
+        writeIndex(table.primary(), out);
+        writeList(table.secondary(), out, DescriptorCodec::writeIndex);
+        writeList(table.checks(), out, DescriptorCodec::writeCheck);
+        out.putVarInt(table.nextColumnId());
+        out.putBoolean(table.writesBlocked());
+        writeList(table.foreignKeys(), out, DescriptorCodec::writeForeignKey);
+        MaterializedQuery query = table.query();
+        out.putBoolean(query != null);
+        if (query != null) {
+            StoredQueryCodec.write(query.definition(), out);
+            out.putBoolean(query.populated());
+        }
+        TableStatistics statistics = table.statistics();
+        out.putBoolean(statistics != null);
+        if (statistics != null) {
+            StatisticsCodec.write(statistics, table.columns(), out);
+        }
+        PartitionCodec.write(table.partitioning(), out);
+        return out.toSlice();
+    }
+
+    public static TableDescriptor readTable(ByteSlice bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int version = version(in);
+        TableDraft table =
+                new TableDraft(in.getVarLong(), in.getString(), in.getString())
+                        .version(in.getVarInt());
+        List<ColumnDescriptor> columns = readList(in, each -> readColumn(each, version));
+        table.columns(columns)
+                .primary(readIndex(in, version))
+                .secondary(readList(in, each -> readIndex(each, version)))
+                .checks(readList(in, each -> readCheck(each, version)))
+                .nextColumnId(in.getVarInt());
+        if (version < STORAGE_SINCE) {
+            in.getVarInt();
+        }
+        table.writesBlocked(in.getBoolean());
+        if (version >= FOREIGN_KEYS_SINCE) {
+            table.foreignKeys(readList(in, each -> readForeignKey(each, version)));
+        }
+        if (version >= QUERIES_SINCE && in.getBoolean()) {
+            table.query(new MaterializedQuery(StoredQueryCodec.read(in, version), in.getBoolean()));
+        }
+        if (version >= STATISTICS_SINCE && in.getBoolean()) {
+            table.statistics(StatisticsCodec.read(columns, in));
+        }
+        if (version >= PARTITIONS_SINCE) {
+            Partitioning parts = PartitionCodec.read(in);
+            table.partitioning(
+                    parts == null ? null : parts.mapKeys(key -> expression(key, version)));
+        }
+        return table.build();
+    }
+
+    public static ByteSlice write(ViewDescriptor view) {
+        ByteWriter out = new ByteWriter(256);
+        out.putByte(VERSION);
+        out.putVarLong(view.oid());
+        out.putString(view.schema());
+        out.putString(view.name());
+        writeList(
+                view.columns(),
+                out,
+                (column, to) -> {
+                    to.putString(column.name());
+                    writeType(column.type(), to);
+                    to.putBoolean(column.updatable());
+                });
+        StoredQueryCodec.write(view.query(), out);
+        out.putByte(
+                switch (view.checkOption()) {
+                    case NONE -> 0;
+                    case LOCAL -> 1;
+                    case CASCADED -> 2;
+                });
+        out.putBoolean(view.updatable());
+        return out.toSlice();
+    }
+
+    public static ViewDescriptor readView(ByteSlice bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int version = version(in);
+        return new ViewDescriptor(
+                in.getVarLong(),
+                in.getString(),
+                in.getString(),
+                readList(
+                        in,
+                        each ->
+                                new ViewColumn(
+                                        each.getString(),
+                                        readType(each),
+                                        version >= UPDATABLE_SINCE && each.getBoolean())),
+                StoredQueryCodec.read(in, version),
+                version < UPDATABLE_SINCE ? CheckOption.NONE : readCheckOption(in),
+                version >= UPDATABLE_SINCE && in.getBoolean());
+    }
+
+    private static CheckOption readCheckOption(ByteReader in) {
+        int code = in.getByte();
+        return switch (code) {
+            case 0 -> CheckOption.NONE;
+            case 1 -> CheckOption.LOCAL;
+            case 2 -> CheckOption.CASCADED;
+            default -> throw new CorruptBytes("check option " + code);
+        };
+    }
+
+    public static ByteSlice write(CommentTarget target, String text) {
+        ByteWriter out = new ByteWriter(32 + text.length());
+        out.putByte(VERSION);
+        out.putVarLong(target.classOid());
+        out.putVarLong(target.objectOid());
+        out.putVarInt(target.subId());
+        out.putString(text);
+        return out.toSlice();
+    }
+
+    public static Comment readComment(ByteSlice bytes) {
+        ByteReader in = open(bytes);
+        CommentTarget target = new CommentTarget(in.getVarLong(), in.getVarLong(), in.getVarInt());
+        return new Comment(target, in.getString());
+    }
+
+    public static ByteSlice write(SequenceDescriptor sequence) {
+        ByteWriter out = new ByteWriter(96);
+        out.putByte(VERSION);
+        out.putVarLong(sequence.oid());
+        out.putString(sequence.schema());
+        out.putString(sequence.name());
+        writeType(sequence.type(), out);
+        out.putLong(sequence.start());
+        out.putLong(sequence.increment());
+        out.putLong(sequence.minimum());
+        out.putLong(sequence.maximum());
+        out.putBoolean(sequence.cycles());
+        out.putVarLong(sequence.ownerTable());
+        out.putVarInt(sequence.ownerColumn());
+        if (sequence.cache() != 1) {
+            out.putVarLong(sequence.cache());
+        }
+        return out.toSlice();
+    }
+
+    public static SequenceDescriptor readSequence(ByteSlice bytes) {
+        ByteReader in = open(bytes);
+        return new SequenceDescriptor(
+                in.getVarLong(),
+                in.getString(),
+                in.getString(),
+                readType(in),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getBoolean(),
+                in.getVarLong(),
+                in.getVarInt(),
+                in.remaining() > 0 ? in.getVarLong() : 1);
+    }
+
+    static ByteReader open(ByteSlice bytes) {
+        ByteReader in = new ByteReader(bytes);
+        version(in);
+        return in;
+    }
+
+    static int version(ByteReader in) {
+        int version = in.getByte();
+        if (version < 1 || version > VERSION) {
+            throw new CorruptBytes(
+                    "a descriptor of version " + version + ", this release reads 1 to " + VERSION);
+        }
+        return version;
+    }
+
+    private static void writeColumn(ColumnDescriptor column, ByteWriter out) {
+        out.putVarInt(column.id());
+        out.putString(column.name());
+        writeType(column.type(), out);
+        out.putBoolean(column.notNull());
+        writeOptional(
+                column.defaultSql() == null ? null : ByteSlice.utf8(column.defaultSql()), out);
+        out.putByte(
+                switch (column.identity()) {
+                    case NONE -> 0;
+                    case ALWAYS -> 1;
+                    case BY_DEFAULT -> 2;
+                });
+        writeOptional(column.missing(), out);
+        out.putVarLong(column.domain());
+        out.putByte(
+                switch (column.generation()) {
+                    case NONE -> 0;
+                    case STORED -> 1;
+                    case HIDDEN -> 2;
+                });
+        out.putVarInt(column.dimensions());
+    }
+
+    private static ColumnDescriptor readColumn(ByteReader in, int version) {
+        int id = in.getVarInt();
+        String name = in.getString();
+        SqlType type = readType(in);
+        boolean notNull = in.getBoolean();
+        ByteSlice defaultSql = readOptional(in);
+        int identityCode = in.getByte();
+        Identity identity =
+                switch (identityCode) {
+                    case 0 -> Identity.NONE;
+                    case 1 -> Identity.ALWAYS;
+                    case 2 -> Identity.BY_DEFAULT;
+                    default -> throw new CorruptBytes("identity kind " + identityCode);
+                };
+        ByteSlice missing = readOptional(in);
+        long domain = version < DOMAINS_SINCE ? 0 : in.getVarLong();
+        Generation generation = version < GENERATED_SINCE ? Generation.NONE : readGeneration(in);
+        return new ColumnDescriptor(
+                id,
+                name,
+                type,
+                notNull,
+                defaultSql == null ? null : expression(defaultSql.toUtf8(), version),
+                identity,
+                missing,
+                domain,
+                generation,
+                version >= DIMENSIONS_SINCE ? in.getVarInt() : type.isArray() ? 1 : 0);
+    }
+
+    private static Generation readGeneration(ByteReader in) {
+        int code = in.getByte();
+        return switch (code) {
+            case 0 -> Generation.NONE;
+            case 1 -> Generation.STORED;
+            case 2 -> Generation.HIDDEN;
+            default -> throw new CorruptBytes("generation kind " + code);
+        };
+    }
+
+    private static void writeIndex(IndexDescriptor index, ByteWriter out) {
+        out.putVarLong(index.oid());
+        out.putVarInt(index.keyId());
+        out.putString(index.name());
+        out.putBoolean(index.unique());
+        out.putBoolean(index.primary());
+        writeList(index.columnIds(), out, (id, to) -> to.putVarInt(id));
+        writeOptional(index.constraint() == null ? null : ByteSlice.utf8(index.constraint()), out);
+        out.putVarInt(index.predicateId());
+        out.putVarLong(index.storage());
+        writeDeferral(index.deferral(), out);
+        writeList(index.includedIds(), out, (id, to) -> to.putVarInt(id));
+        index.orders().forEach(order -> out.putByte(order.options()));
+    }
+
+    private static IndexDescriptor readIndex(ByteReader in, int version) {
+        long oid = in.getVarLong();
+        int keyId = in.getVarInt();
+        String name = in.getString();
+        boolean unique = in.getBoolean();
+        boolean primary = in.getBoolean();
+        List<Integer> columnIds = readList(in, ByteReader::getVarInt);
+        ByteSlice constraint = readOptional(in);
+        int predicateId = version < GENERATED_SINCE ? 0 : in.getVarInt();
+        long storage = version < STORAGE_SINCE ? 0 : in.getVarLong();
+        return new IndexDescriptor(
+                oid,
+                storage,
+                keyId,
+                name,
+                unique,
+                primary,
+                columnIds,
+                constraint == null ? null : constraint.toUtf8(),
+                predicateId,
+                readDeferral(in, version),
+                version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt),
+                readOrders(in, version, columnIds.size()));
+    }
+
+    private static List<ColumnOrder> readOrders(ByteReader in, int version, int count) {
+        List<ColumnOrder> orders = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            orders.add(
+                    version < ORDERS_SINCE
+                            ? ColumnOrder.ASCENDING
+                            : ColumnOrder.ofOptions(in.getByte()));
+        }
+        return orders;
+    }
+
+    static void writeCheck(CheckDescriptor check, ByteWriter out) {
+        out.putVarLong(check.oid());
+        out.putString(check.name());
+        out.putString(check.expressionSql());
+    }
+
+    static CheckDescriptor readCheck(ByteReader in, int version) {
+        return new CheckDescriptor(
+                in.getVarLong(), in.getString(), expression(in.getString(), version));
+    }
+
+    static String expression(String sql, int version) {
+        return version < BOUND_SINCE ? UnboundText.mark(sql) : sql;
+    }
+
+    private static void writeForeignKey(ForeignKeyDescriptor key, ByteWriter out) {
+        out.putVarLong(key.oid());
+        out.putString(key.name());
+        writeList(key.columnIds(), out, (id, to) -> to.putVarInt(id));
+        out.putVarLong(key.referencedTable());
+        out.putVarLong(key.referencedIndex());
+        writeList(key.referencedColumnIds(), out, (id, to) -> to.putVarInt(id));
+        out.putBoolean(key.full());
+        out.putString(key.onUpdate().code());
+        out.putString(key.onDelete().code());
+        writeList(key.onDeleteColumnIds(), out, (id, to) -> to.putVarInt(id));
+        writeDeferral(key.deferral(), out);
+    }
+
+    private static void writeDeferral(Deferral deferral, ByteWriter out) {
+        out.putByte(
+                switch (deferral) {
+                    case NOT_DEFERRABLE -> 0;
+                    case INITIALLY_IMMEDIATE -> 1;
+                    case INITIALLY_DEFERRED -> 2;
+                });
+    }
+
+    private static Deferral readDeferral(ByteReader in, int version) {
+        if (version < DEFERRALS_SINCE) {
+            return Deferral.NOT_DEFERRABLE;
+        }
+        int code = in.getByte();
+        return switch (code) {
+            case 0 -> Deferral.NOT_DEFERRABLE;
+            case 1 -> Deferral.INITIALLY_IMMEDIATE;
+            case 2 -> Deferral.INITIALLY_DEFERRED;
+            default -> throw new CorruptBytes("deferral " + code);
+        };
+    }
+
+    private static ForeignKeyDescriptor readForeignKey(ByteReader in, int version) {
+        return new ForeignKeyDescriptor(
+                in.getVarLong(),
+                in.getString(),
+                readList(in, ByteReader::getVarInt),
+                in.getVarLong(),
+                in.getVarLong(),
+                readList(in, ByteReader::getVarInt),
+                in.getBoolean(),
+                readAction(in),
+                readAction(in),
+                readList(in, ByteReader::getVarInt),
+                readDeferral(in, version));
+    }
+
+    private static ForeignKeyDescriptor.Action readAction(ByteReader in) {
+        String code = in.getString();
+        for (ForeignKeyDescriptor.Action action : ForeignKeyDescriptor.Action.values()) {
+            if (action.code().equals(code)) {
+                return action;
+            }
+        }
+        throw new CorruptBytes("referential action " + code);
+    }
+
+    /// A user's type tells its name and that of its arrays, and a composite one its fields, so that it can be
+    /// read without the other descriptors.
+    static void writeType(SqlType type, ByteWriter out) {
+        out.putInt(type.oid());
+        out.putInt(type.typmod());
+        if (type.oid() >= USER_OIDS) {
+            SqlType element = type.element();
+            SqlType itself = element == null ? type : element;
+            boolean isComposite = itself.kind() == TypeKind.RECORD;
+            out.putByte((element != null ? IS_ARRAY : 0) | (isComposite ? IS_COMPOSITE : 0));
+            out.putInt(itself.oid());
+            out.putString(itself.name());
+            out.putInt(itself.arrayOid());
+            if (isComposite) {
+                writeList(itself.fields(), out, DescriptorCodec::writeField);
+            }
+        }
+    }
+
+    static void writeField(SqlType.Field field, ByteWriter out) {
+        out.putVarInt(field.number());
+        out.putString(field.name());
+        writeType(field.type(), out);
+    }
+
+    static SqlType.Field readField(ByteReader in) {
+        return new SqlType.Field(in.getVarInt(), in.getString(), readType(in));
+    }
+
+    static SqlType readType(ByteReader in) {
+        int oid = in.getInt();
+        int typmod = in.getInt();
+        if (oid >= USER_OIDS) {
+            int kind = in.getByte();
+            int ownOid = in.getInt();
+            String name = in.getString();
+            int arrayOid = in.getInt();
+            SqlType itself =
+                    (kind & IS_COMPOSITE) == 0
+                            ? SqlType.enumOf(ownOid, name, arrayOid)
+                            : SqlType.compositeOf(
+                                    ownOid,
+                                    name,
+                                    arrayOid,
+                                    readList(in, DescriptorCodec::readField));
+            return (kind & IS_ARRAY) != 0
+                    ? Check.present(SqlType.arrayOf(itself), "a user's type has arrays")
+                    : itself;
+        }
+        SqlType type = Types.byOid(oid);
+        if (type == null) {
+            throw new CorruptBytes("no type has the oid " + oid);
+        }
+        return type.withTypmod(typmod);
+    }
+
+    static void writeOptional(@Nullable ByteSlice bytes, ByteWriter out) {
+        out.putBoolean(bytes != null);
+        if (bytes != null) {
+            out.putBytes(bytes);
+        }
+    }
+
+    static @Nullable ByteSlice readOptional(ByteReader in) {
+        return in.getBoolean() ? in.getBytes() : null;
+    }
+
+    static <T> void writeList(List<T> items, ByteWriter out, BiConsumer<T, ByteWriter> writer) {
+        out.putVarInt(items.size());
+        items.forEach(item -> writer.accept(item, out));
+    }
+
+    static <T> List<T> readList(ByteReader in, Function<ByteReader, T> reader) {
+        int count = in.getCount();
+        List<T> items = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            items.add(reader.apply(in));
+        }
+        return items;
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.sql.catalog.codec;
+
+import io.quorate.sql.catalog.SchemaObjects;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/// Estimates what descriptors take on the heap, from their encoded length.
+public final class DescriptorSizes {
+    private static final long OBJECT_BYTES = 1 << 10;
+    private static final long BYTES_PER_ENCODED_BYTE = 6;
+
+    private DescriptorSizes() {}
+
+    /// Of the relations and comments in `after` that it does not share with `before`.
+    public static long added(SchemaObjects before, SchemaObjects after) {
+        return added(
+                        before.tables(),
+                        after.tables(),
+                        table -> DescriptorCodec.write(table).length())
+                + added(before.views(), after.views(), view -> DescriptorCodec.write(view).length())
+                + added(
+                        before.sequences(),
+                        after.sequences(),
+                        sequence -> DescriptorCodec.write(sequence).length())
+                + added(before.comments(), after.comments(), String::length);
+    }
+
+    private static <K, V> long added(Map<K, V> before, Map<K, V> after, ToIntFunction<V> length) {
+        long bytes = 0;
+        for (Map.Entry<K, V> entry : after.entrySet()) {
+            if (before.get(entry.getKey()) != entry.getValue()) {
+                bytes +=
+                        OBJECT_BYTES + BYTES_PER_ENCODED_BYTE * length.applyAsInt(entry.getValue());
+            }
+        }
+        return bytes;
+    }
+}

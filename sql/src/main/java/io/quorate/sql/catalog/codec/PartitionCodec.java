@@ -1,0 +1,139 @@
+package io.quorate.sql.catalog.codec;
+
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.Partitioning.Bound;
+import io.quorate.sql.catalog.Partitioning.Limit;
+import io.quorate.sql.catalog.Partitioning.Partition;
+import io.quorate.sql.catalog.Partitioning.Strategy;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The partitions of a table as part of its descriptor's bytes.
+final class PartitionCodec {
+    /// What tells a value of a bound from MINVALUE, MAXVALUE and NULL.
+    private static final int LEAST = 0;
+
+    private static final int VALUE = 1;
+    private static final int GREATEST = 2;
+    private static final int NULL = 3;
+
+    /// The kinds of bounds.
+    private static final int DEFAULT = 0;
+
+    private static final int IN = 1;
+    private static final int RANGE = 2;
+
+    private PartitionCodec() {}
+
+    static void write(@Nullable Partitioning partitioning, ByteWriter out) {
+        out.putBoolean(partitioning != null);
+        if (partitioning == null) {
+            return;
+        }
+        out.putByte(
+                switch (partitioning.strategy()) {
+                    case LIST -> 0;
+                    case RANGE -> 1;
+                });
+        DescriptorCodec.writeList(partitioning.keys(), out, (key, to) -> to.putString(key));
+        DescriptorCodec.writeList(
+                partitioning.partitions(),
+                out,
+                (each, to) -> {
+                    to.putVarLong(each.oid());
+                    to.putString(each.schema());
+                    to.putString(each.name());
+                    writeBound(each.bound(), to);
+                    DescriptorCodec.writeList(each.columnIds(), to, (id, ids) -> ids.putVarInt(id));
+                    write(each.parts(), to);
+                });
+    }
+
+    static @Nullable Partitioning read(ByteReader in) {
+        if (!in.getBoolean()) {
+            return null;
+        }
+        int code = in.getByte();
+        Strategy strategy =
+                switch (code) {
+                    case 0 -> Strategy.LIST;
+                    case 1 -> Strategy.RANGE;
+                    default -> throw new CorruptBytes("partition strategy " + code);
+                };
+        return new Partitioning(
+                strategy,
+                DescriptorCodec.readList(in, ByteReader::getString),
+                DescriptorCodec.readList(
+                        in,
+                        each ->
+                                new Partition(
+                                        each.getVarLong(),
+                                        each.getString(),
+                                        each.getString(),
+                                        readBound(each),
+                                        DescriptorCodec.readList(each, ByteReader::getVarInt),
+                                        read(each))));
+    }
+
+    private static void writeBound(Bound bound, ByteWriter out) {
+        switch (bound) {
+            case Bound.Default _ -> out.putByte(DEFAULT);
+            case Bound.In in -> {
+                out.putByte(IN);
+                out.putVarInt(in.values().size());
+                in.values().forEach(value -> writeValue(value, NULL, out));
+            }
+            case Bound.Range range -> {
+                out.putByte(RANGE);
+                for (List<Limit> limits : List.of(range.from(), range.to())) {
+                    DescriptorCodec.writeList(
+                            limits,
+                            out,
+                            (limit, to) ->
+                                    writeValue(
+                                            limit.text(), limit.side() < 0 ? LEAST : GREATEST, to));
+                }
+            }
+        }
+    }
+
+    private static void writeValue(@Nullable String text, int otherwise, ByteWriter out) {
+        out.putByte(text == null ? otherwise : VALUE);
+        if (text != null) {
+            out.putString(text);
+        }
+    }
+
+    private static Bound readBound(ByteReader in) {
+        int kind = in.getByte();
+        return switch (kind) {
+            case DEFAULT -> new Bound.Default();
+            case IN -> {
+                List<@Nullable String> values = new ArrayList<>();
+                for (int left = in.getVarInt(); left > 0; left--) {
+                    values.add(in.getByte() == VALUE ? in.getString() : null);
+                }
+                yield new Bound.In(values);
+            }
+            case RANGE ->
+                    new Bound.Range(
+                            DescriptorCodec.readList(in, PartitionCodec::readLimit),
+                            DescriptorCodec.readList(in, PartitionCodec::readLimit));
+            default -> throw new CorruptBytes("partition bound " + kind);
+        };
+    }
+
+    private static Limit readLimit(ByteReader in) {
+        int kind = in.getByte();
+        return switch (kind) {
+            case LEAST -> Limit.LEAST;
+            case VALUE -> new Limit(in.getString(), 0);
+            case GREATEST -> Limit.GREATEST;
+            default -> throw new CorruptBytes("limit " + kind);
+        };
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorate.sql.catalog.codec;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.TypeDescriptor.EnumType;
+import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+
+/// Users' types as bytes, in the versions of [DescriptorCodec].
+public final class TypeCodec {
+    private static final int ENUM = 1;
+    private static final int DOMAIN = 2;
+    private static final int COMPOSITE = 3;
+
+    private TypeCodec() {}
+
+    public static ByteSlice write(TypeDescriptor type) {
+        ByteWriter out = new ByteWriter(128);
+        out.putByte(DescriptorCodec.VERSION);
+        out.putByte(
+                switch (type) {
+                    case EnumType _ -> ENUM;
+                    case DomainType _ -> DOMAIN;
+                    case CompositeType _ -> COMPOSITE;
+                });
+        out.putVarLong(type.oid());
+        out.putVarLong(type.arrayOid());
+        out.putString(type.schema());
+        out.putString(type.name());
+        switch (type) {
+            case EnumType made ->
+                    DescriptorCodec.writeList(made.labels(), out, TypeCodec::writeLabel);
+            case CompositeType made -> {
+                DescriptorCodec.writeList(made.fields(), out, DescriptorCodec::writeField);
+                out.putVarInt(made.nextNumber());
+                out.putVarLong(made.relationOid());
+            }
+            case DomainType made -> {
+                DescriptorCodec.writeType(made.type(), out);
+                out.putBoolean(made.notNull());
+                String defaultSql = made.defaultSql();
+                DescriptorCodec.writeOptional(
+                        defaultSql == null ? null : ByteSlice.utf8(defaultSql), out);
+                DescriptorCodec.writeList(made.checks(), out, DescriptorCodec::writeCheck);
+            }
+        }
+        return out.toSlice();
+    }
+
+    public static TypeDescriptor read(ByteSlice bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int version = DescriptorCodec.version(in);
+        int kind = in.getByte();
+        long oid = in.getVarLong();
+        long arrayOid = in.getVarLong();
+        String schema = in.getString();
+        String name = in.getString();
+        return switch (kind) {
+            case ENUM ->
+                    new EnumType(
+                            oid,
+                            arrayOid,
+                            schema,
+                            name,
+                            DescriptorCodec.readList(in, TypeCodec::readLabel));
+            case COMPOSITE ->
+                    new CompositeType(
+                            oid,
+                            arrayOid,
+                            schema,
+                            name,
+                            DescriptorCodec.readList(in, DescriptorCodec::readField),
+                            in.getVarInt(),
+                            in.getVarLong());
+            case DOMAIN -> {
+                SqlType type = DescriptorCodec.readType(in);
+                boolean notNull = in.getBoolean();
+                ByteSlice defaultSql = DescriptorCodec.readOptional(in);
+                List<CheckDescriptor> checks =
+                        DescriptorCodec.readList(
+                                in, each -> DescriptorCodec.readCheck(each, version));
+                yield new DomainType(
+                        oid,
+                        arrayOid,
+                        schema,
+                        name,
+                        type,
+                        notNull,
+                        defaultSql == null
+                                ? null
+                                : DescriptorCodec.expression(defaultSql.toUtf8(), version),
+                        checks);
+            }
+            default -> throw new CorruptBytes("a type of kind " + kind);
+        };
+    }
+
+    private static void writeLabel(Label label, ByteWriter out) {
+        out.putVarLong(label.oid());
+        out.putLong(label.order());
+        out.putString(label.text());
+    }
+
+    private static Label readLabel(ByteReader in) {
+        return new Label(in.getVarLong(), in.getLong(), in.getString());
+    }
+}

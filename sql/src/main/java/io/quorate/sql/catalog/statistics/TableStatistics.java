@@ -1,0 +1,23 @@
+package io.quorate.sql.catalog.statistics;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What ANALYZE found out about a table.
+///
+/// @param rows how many there were
+/// @param madeMillis when, in milliseconds since 1970
+public record TableStatistics(double rows, long madeMillis, List<ColumnStatistics> columns) {
+    public TableStatistics {
+        columns = List.copyOf(columns);
+    }
+
+    public @Nullable ColumnStatistics column(int columnId) {
+        for (ColumnStatistics column : columns) {
+            if (column.columnId() == columnId) {
+                return column;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorate.sql.catalog.store;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Descriptors in the key space, under `m`: the schema's version, then one key per namespace, type, table,
+/// sequence, view, comment and role, and per object with rights of its own. Every change of the schema writes
+/// the version too, and which keys it changed. Whoever changes it keeps another key locked, the turn, which
+/// makes changes one after the other.
+public final class CatalogStore {
+    static final ByteSlice VERSION_KEY = ByteSlice.utf8("mv");
+    private static final ByteSlice TAKEN = ByteSlice.utf8("1");
+    private static final ByteSlice TURN_KEY = ByteSlice.utf8("ml");
+
+    /// What is read as the schema: everything but the changes, the turn, and the counters of sequences
+    /// (`mq`), which are locked all the time.
+    private static final List<KeyRange> DESCRIPTORS =
+            List.of(
+                    KeyRange.prefix(CatalogRow.COMMENTS.prefix()),
+                    KeyRange.prefix(CatalogRow.RIGHTS.prefix()),
+                    KeyRange.prefix(CatalogRow.NAMESPACES.prefix()),
+                    KeyRange.prefix(CatalogRow.ROLES.prefix()),
+                    new KeyRange(CatalogRow.SEQUENCES.prefix(), ByteSlice.utf8("n")));
+
+    private final Schema.SystemViews systemViews;
+
+    public CatalogStore(Schema.SystemViews systemViews) {
+        this.systemViews = systemViews;
+    }
+
+    /// A schema of these objects.
+    public Schema picture(long version, SchemaObjects objects) {
+        return new Schema(version, objects, systemViews);
+    }
+
+    /// Waits until nobody else changes the schema, and keeps others from it until the transaction ends.
+    public void takeTurn(Transaction transaction, WaitPolicy wait) {
+        transaction.lock(List.of(TURN_KEY), wait);
+        // Whoever locks a key reads its newest value, past all locks since: a value keeps that
+        // short.
+        transaction.put(TURN_KEY, TAKEN);
+    }
+
+    /// For the changes of one transaction.
+    public CatalogWriter writer(Transaction transaction) {
+        return new CatalogWriter(transaction);
+    }
+
+    /// The version of the schema in the transaction's snapshot, which [#load] would read.
+    public long version(Transaction transaction) {
+        ByteSlice value = transaction.get(VERSION_KEY);
+        return value == null ? 0 : version(value);
+    }
+
+    private static long version(ByteSlice value) {
+        return new ByteReader(value).getLong();
+    }
+
+    /// The whole schema in the transaction's snapshot.
+    public Schema load(Transaction transaction) {
+        StoredObjects objects = new StoredObjects(SchemaObjects.NONE);
+        long version = 0;
+        for (KeyRange part : DESCRIPTORS) {
+            try (Transaction.RowCursor cursor = transaction.scan(part, false, 0)) {
+                for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                    if (row.key().equals(VERSION_KEY)) {
+                        version = version(row.value());
+                    } else {
+                        objects.take(row.key(), row.value());
+                    }
+                }
+            }
+        }
+        return picture(version, objects.objects());
+    }
+
+    /// The schema in the transaction's snapshot, read as what changed since a version that is known. The
+    /// transaction has changed none of it.
+    public Schema load(Transaction transaction, @Nullable Schema known) {
+        if (known == null) {
+            return load(transaction);
+        }
+        long version = version(transaction);
+        if (version == known.version()) {
+            return known;
+        }
+        Set<ByteSlice> changed = changed(transaction, known.version(), version);
+        if (changed == null) {
+            return load(transaction);
+        }
+        StoredObjects objects = new StoredObjects(known.objects());
+        var values = transaction.getAll(List.copyOf(changed));
+        changed.forEach(key -> objects.take(key, values.get(key)));
+        return picture(version, objects.objects());
+    }
+
+    /// The keys that changed between two versions; null if not all of that is noted, as where the newer one
+    /// comes first.
+    private static @Nullable Set<ByteSlice> changed(
+            Transaction transaction, long from, long until) {
+        if (until < from) {
+            return null;
+        }
+        Set<ByteSlice> changed = new TreeSet<>();
+        long seen = from;
+        KeyRange notes =
+                new KeyRange(CatalogRow.CHANGES.key(from + 1), CatalogRow.CHANGES.key(until + 1));
+        try (Transaction.RowCursor cursor = transaction.scan(notes, false, 0)) {
+            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                changed.addAll(CatalogWriter.readKeys(row.value()));
+                seen++;
+            }
+        }
+        return seen == until ? changed : null;
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorate.sql.catalog.store;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.codec.DescriptorCodec;
+import io.quorate.sql.catalog.codec.RoleCodec;
+import io.quorate.sql.catalog.codec.TypeCodec;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Makes objects of the catalog's rows.
+final class StoredObjects {
+    private final Map<Long, NamespaceDescriptor> namespaces;
+    private final Map<Long, TypeDescriptor> types;
+    private final Map<Long, TableDescriptor> tables;
+    private final Map<Long, SequenceDescriptor> sequences;
+    private final Map<Long, ViewDescriptor> views;
+    private final Map<CommentTarget, String> comments;
+    private final Map<Long, RoleDescriptor> roles;
+    private final Map<Long, RightsDescriptor> rights;
+
+    /// @param known what there is before the first row
+    StoredObjects(SchemaObjects known) {
+        namespaces = new TreeMap<>(known.namespaces());
+        types = new TreeMap<>(known.types());
+        tables = new TreeMap<>(known.tables());
+        sequences = new TreeMap<>(known.sequences());
+        views = new TreeMap<>(known.views());
+        comments = new TreeMap<>(known.comments());
+        roles = new TreeMap<>(known.roles());
+        rights = new TreeMap<>(known.rights());
+    }
+
+    /// @param value null where there is no row
+    void take(ByteSlice key, @Nullable ByteSlice value) {
+        if (CatalogRow.COMMENTS.has(key)) {
+            set(
+                    comments,
+                    CatalogRow.commentTarget(key),
+                    value,
+                    row -> DescriptorCodec.readComment(row).text());
+        } else if (!(takes(
+                        CatalogRow.NAMESPACES,
+                        namespaces,
+                        DescriptorCodec::readNamespace,
+                        key,
+                        value)
+                || takes(CatalogRow.TYPES, types, TypeCodec::read, key, value)
+                || takes(CatalogRow.TABLES, tables, DescriptorCodec::readTable, key, value)
+                || takes(CatalogRow.SEQUENCES, sequences, DescriptorCodec::readSequence, key, value)
+                || takes(CatalogRow.VIEWS, views, DescriptorCodec::readView, key, value)
+                || takes(CatalogRow.ROLES, roles, RoleCodec::readRole, key, value)
+                || takes(CatalogRow.RIGHTS, rights, RoleCodec::readRights, key, value))) {
+            throw new CorruptBytes("the catalog has a key of an unknown kind: " + key);
+        }
+    }
+
+    private static <T> boolean takes(
+            CatalogRow kind,
+            Map<Long, T> all,
+            Function<ByteSlice, T> read,
+            ByteSlice key,
+            @Nullable ByteSlice value) {
+        if (!kind.has(key)) {
+            return false;
+        }
+        set(all, kind.oid(key), value, read);
+        return true;
+    }
+
+    private static <K, T> void set(
+            Map<K, T> all, K key, @Nullable ByteSlice value, Function<ByteSlice, T> read) {
+        if (value == null) {
+            all.remove(key);
+        } else {
+            all.put(key, read.apply(value));
+        }
+    }
+
+    SchemaObjects objects() {
+        return new SchemaObjects(
+                namespaces, types, tables, sequences, views, comments, roles, rights);
+    }
+}

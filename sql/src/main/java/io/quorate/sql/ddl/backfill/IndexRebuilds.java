@@ -1,0 +1,82 @@
+package io.quorate.sql.ddl.backfill;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// REINDEX. An index is built again from the rows under a new storage number, with writes to the table
+/// blocked; readers use the old entries until the change commits.
+public final class IndexRebuilds {
+    private final ClusterMeta meta;
+
+    public IndexRebuilds(ClusterMeta meta) {
+        this.meta = meta;
+    }
+
+    /// Rebuilds all secondary indexes. The rows stay in their regions.
+    public void rebuildTables(List<TableDescriptor> tables, DdlSession session) {
+        List<TableDescriptor> indexed =
+                tables.stream().filter(table -> !table.secondary().isEmpty()).toList();
+        if (indexed.isEmpty()) {
+            return;
+        }
+        session.changes().takeOver(indexed);
+        for (TableDescriptor table : indexed) {
+            rebuildSecondary(current(table, session), _ -> true, session);
+        }
+    }
+
+    /// The primary index holds the rows, so rebuilding it rewrites the table with all its indexes.
+    public void rebuildIndex(TableDescriptor found, String name, DdlSession session) {
+        session.changes().takeOver(List.of(found));
+        TableDescriptor table = current(found, session);
+        if (table.primary().name().equals(name)) {
+            new TableRewrites(meta).rewrite(table, table, Map.of(), session);
+        } else if (table.secondary().stream().anyMatch(index -> index.name().equals(name))) {
+            rebuildSecondary(table, index -> index.name().equals(name), session);
+        } else {
+            throw dropped(name);
+        }
+    }
+
+    private void rebuildSecondary(
+            TableDescriptor table, Predicate<IndexDescriptor> chosen, DdlSession session) {
+        List<IndexDescriptor> indexes = new ArrayList<>();
+        for (IndexDescriptor index : table.secondary()) {
+            if (chosen.test(index)) {
+                IndexDescriptor rebuilt = index.withStorage(meta.allocateIds(1), 1);
+                new Backfill(session).index(table, rebuilt, session.hiddenColumns(table));
+                indexes.add(rebuilt);
+            } else {
+                indexes.add(index);
+            }
+        }
+        session.changes().put(table.withSecondary(indexes));
+    }
+
+    private static TableDescriptor current(TableDescriptor found, DdlSession session) {
+        TableDescriptor table = session.changes().open().table(found.oid());
+        if (table == null) {
+            throw dropped(found.name());
+        }
+        // Deferred checks, also those of referencing tables, would look into the old storage.
+        session.refusePending(table, "REINDEX");
+        for (Schema.Reference reference : session.changes().open().referencesTo(table)) {
+            session.refusePending(reference.table(), "REINDEX a table referenced by");
+        }
+        return table;
+    }
+
+    private static QuorateException dropped(String name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_TABLE, "relation \"" + name + "\" does not exist");
+    }
+}

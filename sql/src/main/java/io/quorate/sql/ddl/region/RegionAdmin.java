@@ -1,0 +1,217 @@
+package io.quorate.sql.ddl.region;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// SPLIT AT, SCATTER and TRANSFER LEADER: where a table's rows live.
+public final class RegionAdmin {
+    private static final long TIMEOUT_NANOS = 20_000_000_000L;
+
+    /// Leaders that have not moved by then stay where they are.
+    private static final long MOVE_NANOS = 5_000_000_000L;
+
+    private static final long PAUSE_NANOS = 20_000_000L;
+
+    private static final int RANDOM_KEYS_MAX = 1_000;
+    private static final int SPLIT_TRIES = 5;
+
+    private final Env env;
+    private final RegionClient client;
+    private final ClusterMeta meta;
+
+    /// Where a region's leader is to be.
+    private record Move(RegionDescriptor region, NodeId target) {}
+
+    public RegionAdmin(Env env, RegionClient client, ClusterMeta meta) {
+        this.env = env;
+        this.client = client;
+        this.meta = meta;
+    }
+
+    /// Makes a region begin at each of these primary keys, and one at the table itself.
+    public void split(TableDescriptor table, List<Compound.Row> keys, DdlSession session) {
+        splitAt(Keys.ofIndex(table, table.primary()).start());
+        for (Compound.Row key : keys) {
+            splitAt(keyOf(table, key, session));
+        }
+    }
+
+    /// Splits the rows and each secondary index at [SplitPoints].
+    public void splitAtRandom(
+            TableDescriptor table, AlterAction.SplitAtRandom split, DdlSession session) {
+        if (split.count() < 1 || split.count() > RANDOM_KEYS_MAX) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "SPLIT AT RANDOM takes between 1 and " + RANDOM_KEYS_MAX + " keys")
+                    .withPosition(split.position());
+        }
+        Integer seed = split.seed();
+        SplitPoints points =
+                new SplitPoints(
+                        session.changes().transaction(),
+                        seed == null ? env.random().nextLong() : seed);
+        for (IndexDescriptor index : table.indexes()) {
+            points.choose(Keys.ofIndex(table, index), split.count()).forEach(this::splitAt);
+        }
+    }
+
+    /// Spreads the leaders of the table's regions over the nodes that have them.
+    public void scatter(TableDescriptor table, DdlSession session) {
+        List<Move> moves = new ArrayList<>();
+        for (RegionDescriptor region : regionsOf(Keys.ofTable(table))) {
+            List<NodeId> replicas = region.replicas();
+            moves.add(new Move(region, replicas.get(moves.size() % replicas.size())));
+        }
+        carryOut(moves, session);
+    }
+
+    public void transfer(
+            TableDescriptor table, Compound.@Nullable Row key, int node, DdlSession session) {
+        NodeId target = new NodeId(node);
+        if (!meta.nodes().contains(target)) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT, "node " + node + " does not exist")
+                    .withHint("The nodes are " + meta.nodes() + ".");
+        }
+        List<KeyRange> ranges = Keys.ofTable(table);
+        if (key != null) {
+            ByteSlice start = keyOf(table, key, session);
+            ranges = List.of(new KeyRange(start, start.successor()));
+        }
+        carryOut(
+                regionsOf(ranges).stream().map(region -> new Move(region, target)).toList(),
+                session);
+    }
+
+    /// Asks the leaders to hand over until they have: a node that was just started may miss the first word.
+    private void carryOut(List<Move> moves, DdlSession session) {
+        long beginNanos = env.clock().nanos();
+        List<Move> left = new ArrayList<>(moves);
+        left.forEach(this::ask);
+        left.removeIf(this::isDone);
+        while (!left.isEmpty() && env.clock().nanos() - beginNanos < MOVE_NANOS) {
+            Cancellation.check();
+            Cancellation.sleep(env, PAUSE_NANOS);
+            left.forEach(this::ask);
+            left.removeIf(this::isDone);
+        }
+        if (!left.isEmpty()) {
+            TreeSet<NodeId> unable = new TreeSet<>();
+            left.forEach(move -> unable.add(move.target()));
+            session.notice(
+                    "01000",
+                    "%d of %d regions stay where they are: %s did not take over"
+                            .formatted(left.size(), moves.size(), unable));
+        }
+    }
+
+    private Collection<RegionDescriptor> regionsOf(List<KeyRange> ranges) {
+        Map<RegionId, RegionDescriptor> regions = new LinkedHashMap<>();
+        for (KeyRange range : ranges) {
+            client.regionsOf(range).forEach(region -> regions.put(region.id(), region));
+        }
+        return regions.values();
+    }
+
+    /// A refused split corrects the cached borders: another node may have split at this key already.
+    private void splitAt(ByteSlice key) {
+        for (int tries = 1; !client.regionOf(key).range().start().equals(key); tries++) {
+            RegionId id = new RegionId(meta.allocateIds(1));
+            SendResult result =
+                    client.send(
+                            key,
+                            TIMEOUT_NANOS,
+                            header -> new RegionRequest.Split(header, List.of(key), List.of(id)));
+            if (!(result instanceof SendResult.Regroup) || tries == SPLIT_TRIES) {
+                expectAnswer(result);
+                return;
+            }
+        }
+    }
+
+    private void ask(Move move) {
+        expectAnswer(
+                client.send(
+                        move.region().range().start(),
+                        TIMEOUT_NANOS,
+                        header -> new RegionRequest.TransferLeader(header, move.target())));
+    }
+
+    /// Whether the leader that was asked last is the one wanted.
+    private boolean isDone(Move move) {
+        ByteSlice first = move.region().range().start();
+        return client.locationsOf(new KeyRange(first, first.successor())).stream()
+                .allMatch(location -> move.target().equals(location.leader()));
+    }
+
+    private static void expectAnswer(SendResult result) {
+        Cancellation.check();
+        switch (result) {
+            case SendResult.Answered _ -> {
+                // Done.
+            }
+            case SendResult.Regroup _ ->
+                    throw new QuorateException(
+                            ErrorCode.OBJECT_IN_USE, "the table's regions change; try again");
+            case SendResult.Unavailable unavailable ->
+                    throw new QuorateException(
+                            ErrorCode.CANNOT_CONNECT_NOW, "no answer: " + unavailable.why());
+            case SendResult.Unknown unknown ->
+                    throw new QuorateException(
+                            ErrorCode.CANNOT_CONNECT_NOW, "no answer: " + unknown.why());
+        }
+    }
+
+    private static ByteSlice keyOf(TableDescriptor table, Compound.Row key, DdlSession session) {
+        if (table.hasHiddenRowId()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "table \"" + table.name() + "\" has no primary key to split at")
+                    .withPosition(key.position());
+        }
+        int[] positions = table.positionsOf(table.primary());
+        if (key.elements().isEmpty() || key.elements().size() > positions.length) {
+            throw new QuorateException(
+                            ErrorCode.SYNTAX_ERROR,
+                            "the primary key of \""
+                                    + table.name()
+                                    + "\" has "
+                                    + positions.length
+                                    + " columns, not "
+                                    + key.elements().size())
+                    .withPosition(key.position());
+        }
+        @Nullable Object[] values = new Object[key.elements().size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] =
+                    session.evaluate(
+                            key.elements().get(i), table.columns().get(positions[i]).type());
+        }
+        return new TableRows(table).prefix(table.primary(), values);
+    }
+}

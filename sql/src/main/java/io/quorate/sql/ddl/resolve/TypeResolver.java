@@ -1,0 +1,98 @@
+package io.quorate.sql.ddl.resolve;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeNames;
+import io.quorate.sql.type.Typmods;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The type of a column as it was written.
+public final class TypeResolver {
+    private TypeResolver() {}
+
+    /// The user's type that is written; null where it is a built-in one or none.
+    public static @Nullable TypeDescriptor made(
+            TypeName written, Schema schema, List<String> searchPath) {
+        List<String> parts = written.name().parts();
+        boolean builtIn =
+                parts.size() == 1 && TypeNames.resolve(parts.getFirst(), List.of()) != null;
+        return builtIn
+                ? null
+                : schema.findType(
+                        ObjectNames.schemaOf(written.name()), parts.getLast(), searchPath);
+    }
+
+    /// As values have it: for a domain its base type. 42704 where there is no such type.
+    public static SqlType resolve(TypeName written, Schema schema, List<String> searchPath) {
+        TypeDescriptor made = made(written, schema, searchPath);
+        if (made == null) {
+            return resolve(written);
+        }
+        if (!written.isArray()) {
+            return made.type();
+        }
+        if (made instanceof TypeDescriptor.DomainType) {
+            throw DdlErrors.unsupported("an array of a domain", written.position());
+        }
+        return Check.present(SqlType.arrayOf(made.type()), "an enum has a type of arrays");
+    }
+
+    /// A built-in type.
+    public static SqlType resolve(TypeName written) {
+        List<Integer> modifiers = new ArrayList<>();
+        for (Expression modifier : written.modifiers()) {
+            modifiers.add(integer(modifier));
+        }
+        // The grammar turns the keyword CHAR into bpchar, so this name was quoted.
+        SqlType type =
+                spelled(written).equals(SqlType.CHAR.name()) && modifiers.isEmpty()
+                        ? SqlType.CHAR
+                        : TypeNames.resolve(spelled(written), modifiers);
+        if (type == null) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT,
+                            "type \""
+                                    + String.join(".", written.name().parts())
+                                    + "\" does not exist")
+                    .withPosition(written.position());
+        }
+        if (written.intervalFields() != null) {
+            type = type.withTypmod(Typmods.ofInterval(written.intervalFields().sql(), modifiers));
+        }
+        if (!written.isArray()) {
+            return type;
+        }
+        SqlType array = SqlType.arrayOf(type);
+        if (array == null) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT, "could not find array type for " + type)
+                    .withPosition(written.position());
+        }
+        return array;
+    }
+
+    private static String spelled(TypeName written) {
+        List<String> parts = written.name().parts();
+        boolean known =
+                parts.size() == 1 || (parts.size() == 2 && parts.getFirst().equals("pg_catalog"));
+        return known ? parts.getLast() : String.join(".", parts);
+    }
+
+    private static int integer(Expression modifier) {
+        if (modifier instanceof Expression.NumberLiteral literal && literal.isInteger()) {
+            return Integer.parseInt(literal.text());
+        }
+        throw new QuorateException(
+                        ErrorCode.SYNTAX_ERROR,
+                        "type modifiers must be simple constants or identifiers")
+                .withPosition(modifier.position());
+    }
+}

@@ -1,0 +1,282 @@
+package io.quorate.sql.ddl.resolve;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.TypeDescriptor.EnumType;
+import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE TYPE … AS ENUM, ALTER TYPE and CREATE DOMAIN.
+public final class UserTypes {
+    private static final int LABEL_BYTES_MAX = 63;
+
+    private final ClusterMeta meta;
+
+    public UserTypes(ClusterMeta meta) {
+        this.meta = meta;
+    }
+
+    /// @param schemaName where the type goes
+    public void createEnum(
+            ObjectStatement.CreateEnum statement, String schemaName, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        String name = free(statement.name(), schemaName, changes.open());
+        Set<String> texts = new TreeSet<>();
+        List<Label> labels = new ArrayList<>();
+        for (String text : statement.labels()) {
+            checkLabel(text);
+            if (!texts.add(text)) {
+                throw new QuorateException(
+                        ErrorCode.UNIQUE_VIOLATION,
+                        "duplicate key value violates unique constraint"
+                                + " \"pg_enum_typid_label_index\"");
+            }
+            labels.add(new Label(meta.allocateIds(1), (labels.size() + 1) * Label.STEP, text));
+        }
+        long arrayOid = meta.allocateIds(1);
+        changes.put(new EnumType(meta.allocateIds(1), arrayOid, schemaName, name, labels));
+    }
+
+    public void createComposite(
+            ObjectStatement.CreateComposite statement, String schemaName, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Schema schema = changes.open();
+        String name = free(statement.name(), schemaName, schema);
+        List<SqlType.Field> fields = new ArrayList<>();
+        for (TableExpression.ColumnType attribute : statement.attributes()) {
+            String fieldName = attribute.name().text();
+            if (fields.stream().anyMatch(field -> field.name().equals(fieldName))) {
+                throw new QuorateException(
+                        ErrorCode.DUPLICATE_COLUMN,
+                        "column \"" + fieldName + "\" specified more than once");
+            }
+            if (attribute.collation() != null) {
+                DdlErrors.refuseCollation(attribute.collation());
+            }
+            if (TypeResolver.made(attribute.type(), schema, session.searchPath())
+                    instanceof DomainType) {
+                throw DdlErrors.unsupported("an attribute of a domain", attribute.position());
+            }
+            SqlType type = TypeResolver.resolve(attribute.type(), schema, session.searchPath());
+            fields.add(new SqlType.Field(fields.size() + 1, fieldName, type));
+        }
+        if (fields.isEmpty()) {
+            throw DdlErrors.unsupported("a type without attributes", statement.position());
+        }
+        long arrayOid = meta.allocateIds(1);
+        long oid = meta.allocateIds(1);
+        changes.put(
+                new TypeDescriptor.CompositeType(
+                        oid,
+                        arrayOid,
+                        schemaName,
+                        name,
+                        fields,
+                        fields.size() + 1,
+                        meta.allocateIds(1)));
+    }
+
+    public static String free(QualifiedName name, String schemaName, Schema schema) {
+        if (schema.findType(schemaName, name.last(), List.of()) != null
+                || schema.find(schemaName, name.last(), List.of()) != null) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT, "type \"" + name.last() + "\" already exists");
+        }
+        return name.last();
+    }
+
+    private static void checkLabel(String text) {
+        if (text.getBytes(java.nio.charset.StandardCharsets.UTF_8).length > LABEL_BYTES_MAX) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_NAME, "invalid enum label \"" + text + "\"")
+                    .withDetail("Labels must be 63 bytes or less.");
+        }
+    }
+
+    public void addValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        EnumType type = enumType(statement.type(), changes.open(), session);
+        String text = statement.label();
+        checkLabel(text);
+        if (type.label(text) != null) {
+            String message = "enum label \"" + text + "\" already exists";
+            if (!statement.ifNotExists()) {
+                throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
+            }
+            session.notice("42710", message + ", skipping");
+            return;
+        }
+        List<Label> labels = new ArrayList<>(type.labels());
+        labels.add(new Label(meta.allocateIds(1), place(statement, type), text));
+        changes.put(type.withLabels(labels));
+    }
+
+    /// The value of a new label, between those of its neighbours.
+    private static long place(ObjectStatement.AddEnumValue statement, EnumType type) {
+        List<Label> labels = type.labels();
+        String neighbour = statement.neighbour();
+        int after = labels.size();
+        if (neighbour != null) {
+            after = labels.indexOf(labelOf(type, neighbour)) + (statement.before() ? 0 : 1);
+        }
+        if (after == labels.size()) {
+            return labels.isEmpty() ? Label.STEP : labels.getLast().order() + Label.STEP;
+        }
+        long above = labels.get(after).order();
+        long below = after == 0 ? above - 2 * Label.STEP : labels.get(after - 1).order();
+        long middle = below + (above - below) / 2;
+        if (middle == below) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "there is no room for another label at this place of type "
+                                    + type.name())
+                    .withHint("Make a new type with all labels and change the columns to it.");
+        }
+        return middle;
+    }
+
+    private static Label labelOf(EnumType type, String text) {
+        Label label = type.label(text);
+        if (label == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "\"" + text + "\" is not an existing enum label");
+        }
+        return label;
+    }
+
+    public void renameValue(ObjectStatement.RenameEnumValue statement, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        EnumType type = enumType(statement.type(), changes.open(), session);
+        checkLabel(statement.to());
+        Label label = labelOf(type, statement.from());
+        if (type.label(statement.to()) != null) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT,
+                    "enum label \"" + statement.to() + "\" already exists");
+        }
+        List<Label> labels = new ArrayList<>(type.labels());
+        labels.set(labels.indexOf(label), new Label(label.oid(), label.order(), statement.to()));
+        changes.put(type.withLabels(labels));
+    }
+
+    private static EnumType enumType(QualifiedName name, Schema schema, DdlSession session) {
+        TypeDescriptor found = find(name, schema, session);
+        if (found == null) {
+            throw missing(name);
+        }
+        if (!(found instanceof EnumType type)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not an enum");
+        }
+        return type;
+    }
+
+    public static @Nullable TypeDescriptor find(
+            QualifiedName name, Schema schema, DdlSession session) {
+        return schema.findType(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+    }
+
+    public static QuorateException missing(QualifiedName name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_OBJECT,
+                "type \"" + String.join(".", name.parts()) + "\" does not exist");
+    }
+
+    /// @param schemaName where the domain goes
+    public void createDomain(
+            ObjectStatement.CreateDomain statement, String schemaName, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Schema schema = changes.open();
+        String name = free(statement.name(), schemaName, schema);
+        if (statement.collation() != null) {
+            throw DdlErrors.unsupported("COLLATE on a domain", statement.position());
+        }
+        TypeDescriptor below = TypeResolver.made(statement.type(), schema, session.searchPath());
+        if (below instanceof DomainType) {
+            throw DdlErrors.unsupported("a domain over a domain", statement.position());
+        }
+        SqlType base = TypeResolver.resolve(statement.type(), schema, session.searchPath());
+        boolean notNull = false;
+        String defaultSql = null;
+        List<CheckDescriptor> checks = new ArrayList<>();
+        for (Constraint constraint : statement.constraints()) {
+            switch (constraint) {
+                case Constraint.NotNull _ -> notNull = true;
+                case Constraint.Null _ -> notNull = false;
+                case Constraint.Default value ->
+                        defaultSql = session.definitions().defaultValue(value.value(), name, base);
+                case Constraint.Check check -> {
+                    String sql = session.definitions().domainCheck(check.condition(), base);
+                    checks.add(
+                            new CheckDescriptor(
+                                    meta.allocateIds(1),
+                                    checkName(check.name(), name, checks),
+                                    sql));
+                }
+                default ->
+                        throw DdlErrors.unsupported(
+                                "this constraint on a domain", constraint.position());
+            }
+        }
+        long arrayOid = meta.allocateIds(1);
+        changes.put(
+                new DomainType(
+                        meta.allocateIds(1),
+                        arrayOid,
+                        schemaName,
+                        name,
+                        base,
+                        notNull,
+                        defaultSql,
+                        checks));
+    }
+
+    public static String checkName(
+            @Nullable Name written, String domain, List<CheckDescriptor> checks) {
+        if (written != null) {
+            return written.text();
+        }
+        for (int number = 0; ; number++) {
+            String name = domain + "_check" + (number == 0 ? "" : number);
+            if (checks.stream().noneMatch(check -> check.name().equals(name))) {
+                return name;
+            }
+        }
+    }
+
+    /// The columns of arrays of a type, then those of the type itself.
+    public static List<ColumnDescriptor> columnsOf(TypeDescriptor type, TableDescriptor table) {
+        List<ColumnDescriptor> found = new ArrayList<>();
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (column.type().oid() == type.arrayOid()) {
+                found.add(column);
+            }
+        }
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (column.domain() == type.oid() || column.type().oid() == type.oid()) {
+                found.add(column);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.sql.bind.DefinitionBinder;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// What a schema change needs of the session that runs it.
+public interface DdlSession {
+    /// The schema changes of the session's transaction.
+    SchemaTransaction changes();
+
+    /// The schemas that `search_path` names, those that exist.
+    List<String> searchPath();
+
+    /// The search path for what outlives the session.
+    default List<String> lastingPath() {
+        return searchPath().stream().filter(name -> !Schema.isTemporary(name)).toList();
+    }
+
+    /// The name of a relation in messages: with its schema where the search path does not lead there.
+    default String shown(Relation relation) {
+        return shown(relation.schema(), relation.name());
+    }
+
+    /// As [#shown(Relation)], for what is none.
+    default String shown(String schema, String name) {
+        return searchPath().contains(schema) ? name : schema + "." + name;
+    }
+
+    /// A relation as messages call it: `view v`.
+    default String described(Relation relation) {
+        return relation.kind() + " " + shown(relation);
+    }
+
+    /// The schema for new objects.
+    String creationSchema();
+
+    /// The value of an expression without columns, as the type.
+    @Nullable Object evaluate(Expression expression, SqlType type);
+
+    /// Whether a default may give each row another value.
+    boolean isVolatile(ColumnDescriptor column);
+
+    /// Binds definitions against the schema as changed so far.
+    DefinitionBinder definitions();
+
+    /// Throws 42804 where the default of a column has no way into its new type.
+    void checkDefault(ColumnDescriptor old, ColumnDescriptor column);
+
+    /// Makes rows of `after` out of those of `before`; throws what breaks a constraint.
+    ///
+    /// @param using as in [io.quorate.sql.ddl.backfill.TableRewrites#rewrite]
+    UnaryOperator<@Nullable Object[]> conversion(
+            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using);
+
+    /// Throws what the expression of a generated column is refused with.
+    void checkGenerated(ColumnDescriptor column, TableDescriptor table);
+
+    /// The type of an expression that an index is to hold, or BOOL for the condition of a partial one;
+    /// throws what it is refused with.
+    SqlType typeOfIndexed(Expression expression, boolean isPredicate, TableDescriptor table);
+
+    /// Sets the hidden columns of the table's rows.
+    Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
+
+    /// The first row of a query against the schema as changed so far; null where there is none.
+    @Nullable Object @Nullable [] firstRow(String sql);
+
+    /// Carries out INSERT, UPDATE or DELETE against the schema as changed so far.
+    void change(String sql);
+
+    /// Begins a stored query over the schema as changed so far.
+    Execution run(StoredQuery query);
+
+    /// As [#definitions()], with another search path.
+    DefinitionBinder definitions(List<String> searchPath);
+
+    /// Throws 55006 where deferred constraints still have to look at rows of the table.
+    ///
+    /// @param command that would change it
+    void refusePending(TableDescriptor table, String command);
+
+    /// A number for a row without a primary key, unique in the transaction.
+    int nextHiddenRow();
+
+    /// As [io.quorate.sql.bind.Binder#updatable], against the schema as changed so far.
+    @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason);
+
+    /// How values are shown now.
+    SessionFormat format();
+
+    default void notice(String sqlState, String message) {
+        notice(sqlState, message, null);
+    }
+
+    void notice(String sqlState, String message, @Nullable String detail);
+}

@@ -1,0 +1,91 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.row.Keys;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Graveyard;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds rows that belong to no table and no index any more: dropped, truncated, rewritten, of a session
+/// that ended, or left by a node that died while it wrote them.
+///
+/// Nobody keeps a list of these. Keys are there, and nothing names their prefix: neither the schema nor a
+/// session's temporary tables. That alone may also be the rows of a table that is being made; but then the
+/// transaction that makes it started before the rows were seen. Once every transaction is younger than
+/// that, and still nothing names them, nothing ever will.
+public final class DeadStorages implements Graveyard {
+    private static final KeyRange ROWS = KeyRange.prefix(Keys.ROWS);
+
+    private final SchemaManager schemas;
+    private final TemporaryRows temporary;
+
+    /// When the rows under a prefix were first seen to be nobody's.
+    private final Map<ByteSlice, Timestamp> suspects = new TreeMap<>();
+
+    public DeadStorages(SchemaManager schemas, TemporaryRows temporary) {
+        this.schemas = schemas;
+        this.temporary = temporary;
+    }
+
+    @Override
+    public List<KeyRange> deadSince(Timestamp safePoint) {
+        Transaction transaction = schemas.begin(true);
+        try {
+            Timestamp now = transaction.readTimestamp();
+            Set<ByteSlice> unknown = prefixes(transaction);
+            schemas.store()
+                    .load(transaction)
+                    .tables()
+                    .forEach(table -> Keys.prefixesOf(table).forEach(unknown::remove));
+            if (!unknown.isEmpty()) {
+                List<ByteSlice> sessions = temporary.everywhere();
+                if (sessions == null) {
+                    return List.of();
+                }
+                sessions.forEach(unknown::remove);
+            }
+            suspects.keySet().retainAll(unknown);
+            List<KeyRange> dead = new ArrayList<>();
+            for (ByteSlice prefix : unknown) {
+                if (suspects.computeIfAbsent(prefix, _ -> now).isBefore(safePoint)) {
+                    dead.add(KeyRange.prefix(prefix));
+                }
+            }
+            return dead;
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    @Override
+    public void buried(List<KeyRange> ranges) {
+        ranges.forEach(range -> suspects.remove(range.start()));
+    }
+
+    /// The prefixes under which there are rows: a look at the first key behind each.
+    private static Set<ByteSlice> prefixes(Transaction transaction) {
+        Set<ByteSlice> found = new TreeSet<>();
+        ByteSlice from = ROWS.start();
+        while (from != null) {
+            try (Transaction.RowCursor rows =
+                    transaction.scan(new KeyRange(from, ROWS.end()), false, 1)) {
+                KeyValue first = rows.next();
+                if (first == null) {
+                    return found;
+                }
+                ByteSlice prefix = first.key().slice(0, Keys.INDEX_PREFIX_BYTES);
+                found.add(prefix);
+                from = prefix.prefixEnd();
+            }
+        }
+        return found;
+    }
+}

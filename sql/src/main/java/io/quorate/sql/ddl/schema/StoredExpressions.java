@@ -1,0 +1,89 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.stored.BoundSql;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The columns that stored expressions name, and expressions on their way to being stored.
+public final class StoredExpressions {
+    private StoredExpressions() {}
+
+    /// The text of an expression that is bound later in the statement. Refuses bound SQL from a client.
+    public static String draft(Expression expression) {
+        Trees.walk(expression, BoundSql::read);
+        return AstPrinter.expression(expression);
+    }
+
+    /// A new column with its [draft][#draft] default or generation expression checked and bound.
+    public static ColumnDescriptor bound(
+            ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+        String sql = column.defaultSql();
+        if (sql == null) {
+            return column;
+        }
+        if (column.isGenerated()) {
+            session.checkGenerated(column, table);
+        }
+        return withExpression(column, Parser.parseExpression(sql), table, session);
+    }
+
+    /// DEFAULT NULL is no default, unless it overrides that of a domain.
+    public static ColumnDescriptor withExpression(
+            ColumnDescriptor column,
+            @Nullable Expression expression,
+            TableDescriptor table,
+            DdlSession session) {
+        if (expression == null
+                || (expression instanceof Expression.NullLiteral
+                        && column.domain() == 0
+                        && !column.isGenerated())) {
+            return column.withDefault(null);
+        }
+        return column.withDefault(session.definitions().column(expression, column, table));
+    }
+
+    /// The columns that an expression names, each once.
+    public static Set<String> columns(Expression expression) {
+        Set<String> names = new LinkedHashSet<>();
+        Trees.walk(
+                expression,
+                node -> {
+                    if (node instanceof Expression.ColumnReference column) {
+                        names.add(column.last());
+                    }
+                });
+        return names;
+    }
+
+    /// Whether an expression is nothing but a column.
+    public static boolean isColumn(String sql) {
+        return Parser.parseExpression(sql) instanceof Expression.ColumnReference;
+    }
+
+    public static boolean namesColumn(String sql, String column) {
+        return columns(Parser.parseExpression(sql)).contains(column);
+    }
+
+    public static String withColumnRenamed(String sql, String from, String to) {
+        Expression renamed =
+                Trees.rewrite(
+                        Parser.parseExpression(sql),
+                        node ->
+                                node instanceof Expression.ColumnReference column
+                                                && column.last().equals(from)
+                                        ? new Expression.ColumnReference(
+                                                List.of(to), column.position())
+                                        : node);
+        String text = AstPrinter.expression(renamed);
+        return UnboundText.isMarked(sql) ? UnboundText.mark(text) : text;
+    }
+}

@@ -1,0 +1,220 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.common.memory.MemoryPool;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.codec.DescriptorSizes;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.parse.ast.TableStatement.OnCommit;
+import io.quorate.sql.row.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The temporary tables, sequences and views of one session. The cluster's schema knows nothing of them, so
+/// that making one takes no version and waits for nobody; and when the session ends, or its node dies,
+/// nothing is left of them but keys that nobody reads. For one thread, but for [#rows()].
+public final class TemporaryObjects {
+    private static final State NOTHING = new State(SchemaObjects.NONE, Map.of());
+
+    private final CatalogStore store;
+    private final LongSupplier ids;
+    private final String namespace;
+    private final Set<Long> written = new TreeSet<>();
+    private volatile State committed = NOTHING;
+    private volatile State current = NOTHING;
+    private @Nullable Picture picture;
+
+    /// Only grows during a transaction, whose savepoints may keep every version of a descriptor.
+    private final Reservation memory;
+
+    private long committedBytes;
+
+    /// What there was at one moment.
+    ///
+    /// @param onCommit of the tables that do not just stay
+    public record State(SchemaObjects objects, Map<Long, OnCommit> onCommit) {}
+
+    /// The last schema that was shown with the temporary objects in it.
+    private record Picture(Schema shared, SchemaObjects objects, Schema whole) {}
+
+    /// For work that creates none.
+    TemporaryObjects(CatalogStore store, LongSupplier ids, int session) {
+        this(store, ids, session, new MemoryAccount(MemoryPool.unlimited()));
+    }
+
+    /// @param ids gives oids
+    /// @param session a number that other sessions of the node do not have
+    public TemporaryObjects(
+            CatalogStore store, LongSupplier ids, int session, MemoryAccount account) {
+        memory = account.open("a temporary object");
+        this.store = store;
+        this.ids = ids;
+        this.namespace = Schema.TEMPORARY + "_" + session;
+    }
+
+    /// What the keys of all rows begin with that the session may come back to. For any thread.
+    public List<ByteSlice> rows() {
+        List<ByteSlice> prefixes = new ArrayList<>();
+        for (State state : List.of(committed, current)) {
+            for (TableDescriptor table : state.objects().tables().values()) {
+                prefixes.addAll(Keys.prefixesOf(table));
+            }
+        }
+        return prefixes;
+    }
+
+    /// The schema they are in; there from now on.
+    public String namespace() {
+        if (current.objects().namespaces().isEmpty()) {
+            NamespaceDescriptor made = new NamespaceDescriptor(ids.getAsLong(), namespace);
+            change(objects -> objects.with(made));
+        }
+        return namespace;
+    }
+
+    boolean isNamespace(String schema) {
+        return schema.equals(namespace);
+    }
+
+    /// Whether the relation of that oid is one of them.
+    public boolean hasRelation(long oid) {
+        SchemaObjects objects = current.objects();
+        return objects.tables().containsKey(oid)
+                || objects.views().containsKey(oid)
+                || objects.sequences().containsKey(oid);
+    }
+
+    boolean has(CommentTarget target) {
+        return target.classOid() != CommentTarget.NAMESPACE && current.objects().has(target);
+    }
+
+    /// A schema of the cluster's as this session sees it.
+    public Schema over(Schema shared) {
+        SchemaObjects objects = current.objects();
+        if (objects == SchemaObjects.NONE) {
+            return shared;
+        }
+        Picture last = picture;
+        if (last == null || last.shared() != shared || last.objects() != objects) {
+            SchemaObjects all = shared.objects().and(objects);
+            last = new Picture(shared, objects, store.picture(shared.version(), all));
+            picture = last;
+        }
+        return last.whole();
+    }
+
+    /// The cluster's schema behind one that [#over] gave.
+    public Schema under(Schema schema) {
+        Picture last = picture;
+        return last != null && last.whole() == schema ? last.shared() : schema;
+    }
+
+    void change(UnaryOperator<SchemaObjects> change) {
+        SchemaObjects objects = change.apply(current.objects());
+        for (CommentTarget orphan : objects.orphanedComments()) {
+            objects = objects.withoutComment(orphan);
+        }
+        memory.grow(DescriptorSizes.added(current.objects(), objects));
+        current = new State(objects, current.onCommit());
+    }
+
+    public void setOnCommit(TableDescriptor table, OnCommit action) {
+        Map<Long, OnCommit> actions = new TreeMap<>(current.onCommit());
+        actions.put(table.oid(), action);
+        current = new State(current.objects(), actions);
+    }
+
+    /// The transaction writes to a table; false if it is none of these.
+    public boolean wrote(TableDescriptor table) {
+        if (has(table)) {
+            written.add(table.oid());
+            return true;
+        }
+        return false;
+    }
+
+    /// Whether a table is one of these.
+    public boolean has(TableDescriptor table) {
+        return isNamespace(table.schema());
+    }
+
+    public State mark() {
+        return current;
+    }
+
+    /// What a [#mark] keeps besides the descriptors.
+    public long markBytes() {
+        SchemaObjects objects = current.objects();
+        return (long) HeapSize.MAP_ENTRY
+                * (objects.tables().size()
+                        + objects.views().size()
+                        + objects.sequences().size()
+                        + objects.comments().size());
+    }
+
+    public void rollbackTo(State mark) {
+        current = mark;
+    }
+
+    /// Does what ON COMMIT says.
+    public void beforeCommit() {
+        current.onCommit()
+                .forEach((oid, action) -> {
+                    TableDescriptor table = current.objects().tables().get(oid);
+                    if (table != null && action == OnCommit.DROP) {
+                        change(objects -> withoutTable(objects, table));
+                    } else if (table != null
+                            && action == OnCommit.DELETE_ROWS
+                            && written.contains(oid)) {
+                        TableDescriptor emptied = table.withStorage(ids.getAsLong());
+                        change(objects -> objects.with(emptied));
+                    }
+                });
+    }
+
+    private static SchemaObjects withoutTable(SchemaObjects objects, TableDescriptor table) {
+        SchemaObjects rest = objects.without(table);
+        for (SequenceDescriptor sequence : List.copyOf(objects.sequences().values())) {
+            if (sequence.ownerTable() == table.oid()) {
+                rest = rest.without(sequence);
+            }
+        }
+        return rest;
+    }
+
+    /// The transaction is over.
+    public void end(boolean isCommitted) {
+        written.clear();
+        if (isCommitted && committed != current) {
+            committedBytes +=
+                    DescriptorSizes.added(committed.objects(), current.objects())
+                            - DescriptorSizes.added(current.objects(), committed.objects());
+            committed = current;
+        }
+        current = committed;
+        if (current == NOTHING) {
+            picture = null;
+        }
+        memory.force(committedBytes);
+    }
+
+    /// DISCARD TEMP.
+    public void discard() {
+        current = NOTHING;
+    }
+}

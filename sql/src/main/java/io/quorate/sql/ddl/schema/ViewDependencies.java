@@ -1,0 +1,73 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.stored.Sources;
+import io.quorate.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Finds and updates the views and materialized views that depend on an object.
+public final class ViewDependencies {
+    private ViewDependencies() {}
+
+    /// @param column the number of a column or attribute; 0 for the object itself
+    public static List<Derived> readersOf(long oid, int column, Schema schema) {
+        Dependencies.Target target = new Dependencies.Target(oid, column);
+        return schema.derived().stream()
+                .filter(view -> targetsOf(view, schema).contains(target))
+                .toList();
+    }
+
+    private static Set<Dependencies.Target> targetsOf(Derived view, Schema schema) {
+        Set<Dependencies.Target> targets = new HashSet<>(Dependencies.of(view.query(), schema));
+        for (RelationColumn column : view.relation().columns()) {
+            SqlType element = column.type().element();
+            targets.add(
+                    new Dependencies.Target((element == null ? column.type() : element).oid(), 0));
+        }
+        return targets;
+    }
+
+    /// Makes the views that read a relation read its successor, whose columns have the same names. Attaching
+    /// and detaching partitions changes oids and column numbers.
+    public static void redirect(Relation from, Relation to, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        for (Derived reader : readersOf(from.oid(), 0, changes.open())) {
+            StoredQuery query = Sources.redirected(reader.query(), from, to);
+            if (reader.relation() instanceof ViewDescriptor view) {
+                changes.put(view.withQuery(query));
+            } else if (reader.relation() instanceof TableDescriptor table
+                    && table.query() != null) {
+                changes.put(
+                        table.change()
+                                .query(new MaterializedQuery(query, table.query().populated()))
+                                .build());
+            }
+        }
+    }
+
+    /// The same for the partitions that moved from one table to another.
+    public static void redirectPartitions(
+            TableDescriptor from, TableDescriptor to, DdlSession session) {
+        Map<Long, TablePart> moved = new HashMap<>();
+        TablePart.of(to).forEach(part -> moved.put(part.oid(), part));
+        for (TablePart part : TablePart.of(from)) {
+            TablePart successor = moved.get(part.oid());
+            if (successor != null) {
+                redirect(part, successor, session);
+            }
+        }
+    }
+}

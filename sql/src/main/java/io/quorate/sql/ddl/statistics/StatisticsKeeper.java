@@ -1,0 +1,169 @@
+package io.quorate.sql.ddl.statistics;
+
+import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Tasks;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.ddl.lease.SchemaWaiter;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the statistics of tables: ANALYZE makes them anew, and so does this node by itself where its
+/// sessions changed many rows since. They are part of the schema, so a new version of it brings them to all
+/// nodes, and ends the plans that were made with the old ones; the table's own version stays, and nobody who
+/// writes to it need wait.
+public final class StatisticsKeeper {
+    private static final Logger log = LoggerFactory.getLogger(StatisticsKeeper.class);
+    private static final long LOOK_NANOS = 60_000_000_000L;
+    private static final long LOOK_MILLIS = 60_000;
+
+    /// A table is worth another look when so many rows changed, and this share of them.
+    private static final long CHANGED_MIN = 500;
+
+    private static final double CHANGED_SHARE = 0.1;
+
+    private final Env env;
+    private final SchemaManager schemas;
+    private final Map<Long, LongAdder> changed = new ConcurrentHashMap<>();
+    private final Cancellation stopping = new Cancellation();
+    private Tasks.@Nullable Task task;
+
+    public StatisticsKeeper(Env env, SchemaManager schemas) {
+        this.env = env;
+        this.schemas = schemas;
+    }
+
+    public void start() {
+        task = env.tasks().start("table-statistics", () -> stopping.run(env, this::run));
+    }
+
+    /// Ends the loop, and what it is reading.
+    public void stop() {
+        stopping.cancel("the node stops");
+        if (task != null) {
+            task.join();
+        }
+    }
+
+    /// A statement changed so many rows of a table.
+    public void changed(TableDescriptor table, long rows) {
+        if (rows > 0) {
+            changed.computeIfAbsent(table.oid(), _ -> new LongAdder()).add(rows);
+        }
+    }
+
+    /// Makes a table's statistics anew, and tells all nodes at once.
+    ///
+    /// @param columnIds those to look at; empty for all
+    /// @param reader sees the rows; null for what is committed
+    public void analyze(
+            TableDescriptor table, Set<Integer> columnIds, @Nullable Transaction reader) {
+        changed.remove(table.oid());
+        TableStatistics found =
+                reader == null ? lookAt(table) : TableAnalysis.of(env, table, reader);
+        schemas.changeAlone(
+                new SchemaWaiter(reader, 0),
+                change -> {
+                    TableDescriptor now = change.open().table(table.oid());
+                    if (now != null
+                            && !now.writesBlocked()
+                            && now.primary().storage() == table.primary().storage()) {
+                        change.put(now.withStatistics(merged(now, found, columnIds)));
+                    }
+                });
+    }
+
+    private TableStatistics lookAt(TableDescriptor table) {
+        Transaction transaction = schemas.begin(true);
+        try {
+            transaction.beginStatement();
+            return TableAnalysis.of(env, table, transaction);
+        } finally {
+            transaction.rollback();
+        }
+    }
+
+    /// The same within a transaction that changes the schema, or of a temporary table.
+    public void analyzeWithin(
+            TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change) {
+        TableStatistics found = TableAnalysis.of(env, table, change.transaction());
+        change.put(table.withStatistics(merged(table, found, columnIds)));
+    }
+
+    /// What was found, with what was known of the columns that were not asked for.
+    private static TableStatistics merged(
+            TableDescriptor table, TableStatistics found, Set<Integer> columnIds) {
+        TableStatistics before = table.statistics();
+        if (columnIds.isEmpty()) {
+            return found;
+        }
+        List<ColumnStatistics> columns = new ArrayList<>();
+        for (ColumnStatistics column : found.columns()) {
+            if (columnIds.contains(column.columnId())) {
+                columns.add(column);
+            }
+        }
+        if (before != null) {
+            before.columns().stream()
+                    .filter(column -> !columnIds.contains(column.columnId()))
+                    .forEach(columns::add);
+        }
+        return new TableStatistics(found.rows(), found.madeMillis(), columns);
+    }
+
+    private void run() {
+        while (true) {
+            Cancellation.sleep(env, LOOK_NANOS);
+            if (stopping.isCancelled()) {
+                return;
+            }
+            env.tasks().attempt("table-statistics", this::analyzeDueTables);
+        }
+    }
+
+    private void analyzeDueTables() {
+        Schema schema = schemas.schema();
+        changed.keySet().removeIf(oid -> schema.table(oid) == null);
+        for (Map.Entry<Long, LongAdder> each : Map.copyOf(changed).entrySet()) {
+            TableDescriptor table = schema.table(each.getKey());
+            if (table != null && isDue(table, each.getValue().sum())) {
+                env.tasks().attempt("analyze-table", () -> analyzeQuietly(table));
+            }
+        }
+    }
+
+    /// Nodes count the changes of their own sessions only, so another one may have been first.
+    private boolean isDue(TableDescriptor table, long changes) {
+        TableStatistics known = table.statistics();
+        double rows = known == null ? 0 : known.rows();
+        return changes >= CHANGED_MIN + CHANGED_SHARE * rows
+                && (known == null || env.clock().wallMillis() - known.madeMillis() > LOOK_MILLIS);
+    }
+
+    private void analyzeQuietly(TableDescriptor table) {
+        try {
+            analyze(table, Set.of(), null);
+        } catch (QuorateException e) {
+            log.info("table is analysed later table={} why={}", table.name(), e.message());
+        } catch (RuntimeException | InvariantBroken failure) {
+            InternalErrors.rethrowIfFatal(failure);
+            log.error("automatic ANALYZE failed table={}", table.name(), failure);
+        }
+    }
+}

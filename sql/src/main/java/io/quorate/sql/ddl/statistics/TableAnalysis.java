@@ -1,0 +1,259 @@
+package io.quorate.sql.ddl.statistics;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.exec.coprocessor.FragmentCodec;
+import io.quorate.sql.exec.coprocessor.SampleRun;
+import io.quorate.sql.exec.coprocessor.SampledRows;
+import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.plan.Pushdown;
+import io.quorate.sql.row.ColumnSource;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.encoding.ValueEncoding;
+import io.quorate.sql.type.value.Datums;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.Transaction.Piece;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out what the planner wants to know of a table.
+///
+/// The regions look at every row: they count them, and put every value into a sketch that tells, within a few per
+/// cent, how many different ones there are. Which of them are common, and how the others are spread, is read off a
+/// sample of the rows.
+final class TableAnalysis {
+    private static final int SAMPLE_ROWS = 30_000;
+    private static final int COMMON_MAX = 20;
+
+    /// A value is common if so many times as many rows have it as average.
+    private static final double COMMON_FACTOR = 1.25;
+
+    private static final int PARTS = 40;
+
+    /// Longer values stand in no statistics.
+    private static final int VALUE_BYTES_MAX = 1_024;
+
+    /// Sampled together where regions do not.
+    private static final int PAGE_ROWS = 32_768;
+
+    private static final int ROWS_PER_CHECK = 1_024;
+
+    private final Env env;
+    private final TableDescriptor table;
+    private final List<ColumnDescriptor> columns;
+    private final Fragment fragment;
+    private final SampledRows sampled;
+    private final ByteWriter bytes = new ByteWriter(64);
+    private List<@Nullable Object[]> sample = List.of();
+
+    private TableAnalysis(Env env, TableDescriptor table) {
+        this.env = env;
+        this.table = table;
+        this.columns = table.visibleColumns();
+        TableRows rows = new TableRows(table);
+        List<ColumnSource> sources = new ArrayList<>();
+        int keyColumns = 0;
+        for (int i = 0; i < columns.size(); i++) {
+            ColumnSource source = rows.sourceOf(i);
+            sources.add(known(source));
+            if (source instanceof ColumnSource.Key key) {
+                keyColumns = Math.max(keyColumns, key.position() + 1);
+            }
+        }
+        List<SqlType> keyTypes =
+                rows.keyTypes(keyColumns).stream()
+                        .map(type -> type.kind() == TypeKind.ENUM ? SqlType.INT8 : type)
+                        .toList();
+        fragment =
+                new Fragment(
+                        keyTypes,
+                        sources,
+                        List.of(),
+                        new Fragment.Output.Sample(env.random().nextLong()));
+        sampled = new SampledRows(fragment, SAMPLE_ROWS);
+    }
+
+    /// With a type that regions know in the place of one of a user's: labels of enums are numbers, and all other
+    /// values can be taken as bytes.
+    private static ColumnSource known(ColumnSource source) {
+        SqlType type = source.type();
+        SqlType known =
+                type.kind() == TypeKind.ENUM
+                        ? SqlType.INT8
+                        : Pushdown.isPortable(type) ? type : SqlType.BYTEA;
+        return switch (source) {
+            case ColumnSource.Key key ->
+                    new ColumnSource.Key(key.position(), known == SqlType.INT8 ? known : type);
+            case ColumnSource.Stored stored ->
+                    new ColumnSource.Stored(stored.columnId(), known, stored.missing());
+        };
+    }
+
+    static TableStatistics of(Env env, TableDescriptor table, Transaction transaction) {
+        TableAnalysis analysis = new TableAnalysis(env, table);
+        analysis.read(transaction);
+        return analysis.result();
+    }
+
+    private void read(Transaction transaction) {
+        KeyRange range = Keys.ofIndex(table, table.primary());
+        ProgramCursor pieces =
+                fragment.keyTypes().stream().allMatch(Pushdown::isPortable)
+                        ? transaction.run(List.of(range), Program.of(FragmentCodec.write(fragment)))
+                        : null;
+        if (pieces == null) {
+            readHere(range, transaction);
+            return;
+        }
+        try (pieces) {
+            for (Piece piece = pieces.next(); piece != null; piece = pieces.next()) {
+                Cancellation.check();
+                if (!sampled.add(piece.result())) {
+                    readHere(piece.range(), transaction);
+                }
+            }
+        }
+    }
+
+    /// Rows that the regions do not know, or know no program for.
+    private void readHere(KeyRange range, Transaction transaction) {
+        SampleRun run = new SampleRun(fragment);
+        long rows = 0;
+        try (Transaction.RowCursor cursor = transaction.scan(range, false, PAGE_ROWS)) {
+            for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
+                run.take(row.key(), row.value());
+                rows++;
+                if (rows % ROWS_PER_CHECK == 0) {
+                    Cancellation.check();
+                }
+                if (rows % PAGE_ROWS == 0) {
+                    sampled.add(run.result());
+                    run = new SampleRun(fragment);
+                }
+            }
+        }
+        sampled.add(run.result());
+    }
+
+    private TableStatistics result() {
+        sample = sampled.rows();
+        List<ColumnStatistics> found = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            Cancellation.check();
+            found.add(column(i));
+        }
+        return new TableStatistics(sampled.rowsRead(), env.clock().wallMillis(), found);
+    }
+
+    private ColumnStatistics column(int position) {
+        ColumnDescriptor column = columns.get(position);
+        SqlType type = column.type();
+        List<Object> values = new ArrayList<>();
+        long width = 0;
+        for (@Nullable Object[] row : sample) {
+            Object value = valueOf(row, position);
+            if (value != null) {
+                int valueBytes = width(type, value);
+                width += valueBytes;
+                if (valueBytes <= VALUE_BYTES_MAX) {
+                    values.add(value);
+                }
+            }
+        }
+        long present = sample.stream().filter(row -> row[position] != null).count();
+        double nullShare = sample.isEmpty() ? 0 : 1 - (double) present / sample.size();
+        int average = present == 0 ? 0 : (int) (width / present);
+        if (!Datums.isComparable(type) || values.isEmpty()) {
+            return new ColumnStatistics(column.id(), nullShare, 0, average, List.of(), List.of());
+        }
+        values.sort((left, right) -> {
+            Cancellation.step();
+            return Datums.compare(type, left, right);
+        });
+        List<Run> runs = runs(type, values);
+        boolean isWhole = sampled.rowsRead() == sample.size() && values.size() == present;
+        double distinct = isWhole ? runs.size() : Math.max(1, sampled.distinct(position));
+        List<Run> common = common(runs, present);
+        List<Common> shares = new ArrayList<>();
+        for (Run run : common) {
+            shares.add(new Common(run.value(), (double) run.count() / sample.size()));
+        }
+        List<Object> others = new ArrayList<>(values.size());
+        for (Run run : runs) {
+            if (!common.contains(run)) {
+                for (int i = 0; i < run.count(); i++) {
+                    others.add(run.value());
+                }
+            }
+        }
+        return new ColumnStatistics(
+                column.id(), nullShare, distinct, average, shares, bounds(others));
+    }
+
+    private @Nullable Object valueOf(@Nullable Object[] row, int position) {
+        SqlType type = columns.get(position).type();
+        boolean isAsBytes = fragment.columns().get(position).type() == SqlType.BYTEA;
+        return row[position] instanceof ByteSlice stored && isAsBytes
+                ? ValueEncoding.decode(type, stored)
+                : row[position];
+    }
+
+    private int width(SqlType type, Object value) {
+        bytes.clear();
+        ValueEncoding.encode(type, value, bytes);
+        return bytes.length();
+    }
+
+    /// Equal values in a row.
+    private record Run(Object value, int count) {}
+
+    private static List<Run> runs(SqlType type, List<Object> sorted) {
+        List<Run> runs = new ArrayList<>();
+        int start = 0;
+        for (int i = 1; i <= sorted.size(); i++) {
+            if (i == sorted.size() || !Datums.equal(type, sorted.get(start), sorted.get(i))) {
+                runs.add(new Run(sorted.get(start), i - start));
+                start = i;
+            }
+        }
+        return runs;
+    }
+
+    /// Those that are met clearly more often than the average value; all, if there are few.
+    private static List<Run> common(List<Run> runs, long present) {
+        List<Run> often = new ArrayList<>(runs);
+        if (runs.size() > COMMON_MAX) {
+            double average = (double) present / runs.size();
+            often.removeIf(run -> run.count() < 2 || run.count() < COMMON_FACTOR * average);
+        }
+        often.sort((left, right) -> Integer.compare(right.count(), left.count()));
+        return List.copyOf(often.subList(0, Math.min(COMMON_MAX, often.size())));
+    }
+
+    private static List<Object> bounds(List<Object> sorted) {
+        if (sorted.size() < 2) {
+            return List.of();
+        }
+        int parts = Math.min(PARTS, sorted.size() - 1);
+        List<Object> bounds = new ArrayList<>(parts + 1);
+        for (int i = 0; i <= parts; i++) {
+            bounds.add(sorted.get((int) ((long) i * (sorted.size() - 1) / parts)));
+        }
+        return bounds;
+    }
+}

@@ -1,0 +1,226 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.print.Identifiers;
+import java.util.ArrayList;
+import java.util.List;
+
+/// ALTER TABLE … ADD, DROP and RENAME CONSTRAINT.
+public final class ConstraintChanges {
+    private final IndexChanges indexes;
+
+    ConstraintChanges(IndexChanges indexes) {
+        this.indexes = indexes;
+    }
+
+    void add(
+            AlterAction.AddConstraint add,
+            TableBuilder builder,
+            TableDescriptor table,
+            DdlSession session) {
+        if (add.constraint() instanceof Constraint.Check check && check.notValid()) {
+            throw DdlErrors.unsupported("NOT VALID", check.position());
+        }
+        if (add.constraint().name() != null) {
+            refuseTaken(table, add.constraint().name().text());
+        }
+        builder.constraint(add.constraint());
+        for (TableBuilder.Key key : builder.keys()) {
+            PartitionChanges.checkKey(
+                    table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
+            addKey(builder, key, table, session);
+        }
+        addChecks(builder, table, session);
+        if (add.constraint() instanceof Constraint.ForeignKey key) {
+            addReference(key, builder, table, session);
+        }
+    }
+
+    /// Rows that are there must refer to something.
+    static void addReference(
+            Constraint.ForeignKey written,
+            TableBuilder builder,
+            TableDescriptor found,
+            DdlSession session) {
+        if (written.notValid()) {
+            throw DdlErrors.unsupported("NOT VALID", written.position());
+        }
+        SchemaTransaction changes = session.changes();
+        TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
+        changes.takeOver(List.of(found, target));
+        TableDescriptor table = TableChanges.current(changes, found);
+        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+        for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.open())) {
+            ForeignKeys.validate(key, table, TableChanges.current(changes, target), session);
+            keys.add(key);
+        }
+        changes.put(table.withForeignKeys(keys));
+    }
+
+    void addKey(
+            TableBuilder builder, TableBuilder.Key key, TableDescriptor table, DdlSession session) {
+        if (key.primary()) {
+            indexes.addPrimaryKey(builder, key, table, session);
+        } else {
+            indexes.addUnique(builder, key, table, session);
+        }
+    }
+
+    /// Rows that are there must fulfil a new CHECK.
+    void addChecks(TableBuilder builder, TableDescriptor found, DdlSession session) {
+        if (!builder.hasChecks()) {
+            return;
+        }
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(changes, found);
+
+        List<CheckDescriptor> checks = new ArrayList<>(table.checks());
+        for (CheckDescriptor check : builder.buildChecks(table)) {
+            validate(check, table, session);
+            checks.add(check);
+        }
+        changes.put(table.withChecks(checks));
+    }
+
+    private static void validate(CheckDescriptor check, TableDescriptor table, DdlSession session) {
+        String sql =
+                "SELECT 1 FROM "
+                        + Identifiers.quote(List.of(table.schema(), table.name()))
+                        + " WHERE NOT ("
+                        + check.expressionSql()
+                        + ") LIMIT 1";
+        if (session.firstRow(sql) != null) {
+            throw RowConversion.isViolated(table, check.name());
+        }
+    }
+
+    static void drop(AlterAction.DropConstraint drop, TableDescriptor found, DdlSession session) {
+        String name = drop.name().text();
+        if (!found.hasConstraint(name)) {
+            String message =
+                    "constraint \""
+                            + name
+                            + "\" of relation \""
+                            + found.name()
+                            + "\" does not exist";
+            if (!drop.ifExists()) {
+                throw new QuorateException(ErrorCode.UNDEFINED_OBJECT, message);
+            }
+            session.notice("00000", message + ", skipping");
+            return;
+        }
+        SchemaTransaction changes = session.changes();
+        Dependents dependents = new Dependents(session);
+        for (IndexDescriptor index : found.indexes()) {
+            if (name.equals(index.constraint())) {
+                dependents = Dependents.ofIndex(found, index, changes.known(), session);
+            }
+        }
+        dependents.judge(
+                "constraint " + name + " on table " + session.shown(found), drop.cascade());
+        if (name.equals(found.primary().constraint())) {
+            throw DdlErrors.unsupported("dropping a primary key", drop.position());
+        }
+        List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
+        changed.add(found);
+        changes.takeOver(changed);
+        dependents.drop(changes);
+        TableDescriptor table = TableChanges.current(changes, found);
+        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+        keys.removeIf(key -> key.name().equals(name));
+        List<CheckDescriptor> checks = new ArrayList<>(table.checks());
+        checks.removeIf(check -> check.name().equals(name));
+        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
+        secondary.removeIf(index -> name.equals(index.constraint()));
+        changes.put(table.withSecondary(secondary).withChecks(checks).withForeignKeys(keys));
+    }
+
+    /// ALTER CONSTRAINT, which only foreign keys have.
+    static void alter(
+            AlterAction.AlterConstraint alter, TableDescriptor found, DdlSession session) {
+        String name = alter.name().text();
+        String shown = "constraint \"" + name + "\" of relation \"" + found.name() + "\"";
+        if (!found.hasConstraint(name)) {
+            throw new QuorateException(ErrorCode.UNDEFINED_OBJECT, shown + " does not exist");
+        }
+        if (found.foreignKeys().stream().noneMatch(key -> key.name().equals(name))) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, shown + " is not a foreign key constraint");
+        }
+        session.changes().takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(session.changes(), found);
+        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+        keys.replaceAll(key ->
+                key.name().equals(name)
+                        ? key.withDeferral(TableBuilder.deferral(alter.deferral()))
+                        : key);
+        session.changes().put(table.withForeignKeys(keys));
+    }
+
+    /// The index behind a key goes by the key's name.
+    static void rename(
+            AlterAction.RenameConstraint rename, TableDescriptor found, DdlSession session) {
+        String from = rename.from().text();
+        String to = rename.to().text();
+        if (!found.hasConstraint(from)) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "constraint \""
+                            + from
+                            + "\" for table \""
+                            + found.name()
+                            + "\" does not exist");
+        }
+        refuseTaken(found, to);
+        SchemaTransaction changes = session.changes();
+        boolean isKey = found.indexes().stream().anyMatch(index -> from.equals(index.constraint()));
+        if (isKey && changes.known().isTaken(found.schema(), to)) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_TABLE, "relation \"" + to + "\" already exists");
+        }
+        changes.takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(changes, found);
+        List<CheckDescriptor> checks = new ArrayList<>(table.checks());
+        checks.replaceAll(check ->
+                check.name().equals(from)
+                        ? new CheckDescriptor(check.oid(), to, check.expressionSql())
+                        : check);
+        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+        keys.replaceAll(key -> key.name().equals(from) ? key.withName(to) : key);
+        changes.put(renamedIndex(table, from, to).withChecks(checks).withForeignKeys(keys));
+    }
+
+    /// With the index of that name, and the constraint it serves, under another name.
+    public static TableDescriptor renamedIndex(TableDescriptor table, String from, String to) {
+        IndexDescriptor primary = table.primary();
+        TableDescriptor renamed =
+                primary.name().equals(from) ? table.withPrimary(primary.withName(to)) : table;
+        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
+        secondary.replaceAll(index -> index.name().equals(from) ? index.withName(to) : index);
+        return renamed.withSecondary(secondary);
+    }
+
+    private static void refuseTaken(TableDescriptor table, String name) {
+        if (table.hasConstraint(name)) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT,
+                    "constraint \""
+                            + name
+                            + "\" for relation \""
+                            + table.name()
+                            + "\" already exists");
+        }
+    }
+}

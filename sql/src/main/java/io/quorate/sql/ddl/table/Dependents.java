@@ -1,0 +1,225 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.ViewDependencies;
+import io.quorate.sql.stored.Dependencies;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What else goes when something is dropped, in the order in which it was found: refused under
+/// RESTRICT, dropped and told of under CASCADE.
+public final class Dependents {
+    private final DdlSession session;
+    private final List<String> descriptions = new ArrayList<>();
+    private final List<String> reasons = new ArrayList<>();
+    private final List<Schema.Reference> references = new ArrayList<>();
+    private final List<Derived> views = new ArrayList<>();
+
+    private final List<ExpressionUse> expressions = new ArrayList<>();
+    private final Set<Dependencies.Target> targets = new LinkedHashSet<>();
+    private final Set<Long> goingObjects = new HashSet<>();
+    private final Map<Long, Set<String>> goingColumns = new HashMap<>();
+    private final Schema schema;
+    private @Nullable List<ExpressionUse> allExpressions;
+
+    public Dependents(DdlSession session) {
+        this.session = session;
+        this.schema = session.changes().known();
+    }
+
+    /// An object that the caller drops, whose own definitions are therefore no dependents.
+    public void going(long oid) {
+        goingObjects.add(oid);
+    }
+
+    /// The same for a column.
+    public void going(TableDescriptor table, String column) {
+        goingColumns.computeIfAbsent(table.oid(), _ -> new HashSet<>()).add(column);
+    }
+
+    /// Adds the stored expressions and views that use an object, and whatever uses those views.
+    ///
+    /// @param column the number of a column or attribute; 0 for the object itself
+    public void addUsers(long oid, int column, String on) {
+        Dependencies.Target target = new Dependencies.Target(oid, column);
+        targets.add(target);
+        if (allExpressions == null) {
+            allExpressions = ExpressionUse.all(schema, session);
+        }
+        for (ExpressionUse use : allExpressions) {
+            if (use.targets().contains(target) && !isGoing(use)) {
+                expressions.add(use);
+                note(use.description(), on);
+            }
+        }
+        ViewDependencies.readersOf(oid, column, schema).forEach(view -> add(view, on));
+    }
+
+    /// Adds the users of the sequences that a column owns; with 0, of those of all columns.
+    public void addUsersOfSequences(TableDescriptor table, int column) {
+        for (SequenceDescriptor sequence : schema.sequences()) {
+            if (sequence.ownerTable() == table.oid()
+                    && (column == 0 || sequence.ownerColumn() == column)) {
+                addUsers(
+                        sequence.oid(),
+                        0,
+                        "sequence " + session.shown(sequence.schema(), sequence.name()));
+            }
+        }
+    }
+
+    private boolean isGoing(ExpressionUse use) {
+        return goingObjects.contains(use.owner())
+                || !Collections.disjoint(
+                        use.columns(), goingColumns.getOrDefault(use.owner(), Set.of()))
+                || expressions.stream()
+                        .anyMatch(each ->
+                                each.owner() == use.owner()
+                                        && each.description().equals(use.description()));
+    }
+
+    /// Dependents are looked for before the schema is locked, so another transaction may have added one.
+    private void requireComplete(Schema now) {
+        if (now.version() == schema.version()) {
+            return;
+        }
+        boolean missed =
+                ExpressionUse.all(now, session).stream()
+                        .anyMatch(use ->
+                                !Collections.disjoint(use.targets(), targets) && !isGoing(use));
+        for (Dependencies.Target target : targets) {
+            missed |=
+                    ViewDependencies.readersOf(target.oid(), target.column(), now).stream()
+                            .anyMatch(view -> !goingObjects.contains(view.oid()));
+        }
+        if (missed) {
+            throw new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "could not drop the object because a concurrent transaction made another depend on it")
+                    .withHint("Run the transaction again.");
+        }
+    }
+
+    /// Notes an object that whoever asks drops himself.
+    ///
+    /// @param description as messages call it: `table t`
+    /// @param on as in [#add(Schema.Reference, String)]
+    public void add(String description, String on) {
+        note(description, on);
+    }
+
+    /// @param on what it needs, as messages call it: `table p`
+    public void add(Schema.Reference reference, String on) {
+        if (references.contains(reference)) {
+            return;
+        }
+        references.add(reference);
+        note(
+                "constraint "
+                        + reference.key().name()
+                        + " on table "
+                        + session.shown(reference.table()),
+                on);
+    }
+
+    public void add(Derived view, String on) {
+        if (!goingObjects.add(view.oid())) {
+            return;
+        }
+        views.add(view);
+        note(session.described(view.relation()), on);
+        addUsers(view.oid(), 0, session.described(view.relation()));
+    }
+
+    private void note(String description, String on) {
+        descriptions.add(description);
+        reasons.add(description + " depends on " + on);
+    }
+
+    /// The tables whose constraints go.
+    public List<TableDescriptor> tables() {
+        Map<Long, TableDescriptor> tables = new LinkedHashMap<>();
+        references.forEach(each -> tables.put(each.table().oid(), each.table()));
+        for (ExpressionUse use : expressions) {
+            TableDescriptor table = schema.table(use.owner());
+            if (table != null) {
+                tables.put(table.oid(), table);
+            }
+        }
+        return List.copyOf(tables.values());
+    }
+
+    /// Without CASCADE, 2BP01 if there is anything; with it, a notice.
+    ///
+    /// @param what is dropped: `table p`; empty for several objects
+    public void judge(String what, boolean cascade) {
+        if (descriptions.isEmpty()) {
+            return;
+        }
+        if (!cascade) {
+            throw new QuorateException(
+                            ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                            what.isEmpty()
+                                    ? "cannot drop desired object(s) because other objects depend"
+                                            + " on them"
+                                    : "cannot drop " + what + " because other objects depend on it")
+                    .withDetail(String.join("\n", reasons))
+                    .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+        }
+        if (descriptions.size() == 1) {
+            session.notice("00000", "drop cascades to " + descriptions.getFirst());
+            return;
+        }
+        List<String> lines = new ArrayList<>();
+        descriptions.forEach(description -> lines.add("drop cascades to " + description));
+        session.notice(
+                "00000",
+                "drop cascades to " + descriptions.size() + " other objects",
+                String.join("\n", lines));
+    }
+
+    /// Drops them. The tables are to be taken over before.
+    public void drop(SchemaTransaction changes) {
+        requireComplete(changes.open());
+        for (Schema.Reference reference : references) {
+            TableDescriptor table = changes.open().table(reference.table().oid());
+            if (table != null) {
+                List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+                keys.removeIf(key -> key.oid() == reference.key().oid());
+                changes.put(table.withForeignKeys(keys));
+            }
+        }
+        views.forEach(view -> changes.remove(view.relation()));
+        expressions.forEach(use -> use.drop().run());
+    }
+
+    /// The foreign keys that refer by an index.
+    public static Dependents ofIndex(
+            TableDescriptor table, IndexDescriptor index, Schema schema, DdlSession session) {
+        Dependents found = new Dependents(session);
+        for (Schema.Reference reference : schema.referencesTo(table)) {
+            if (reference.key().referencedIndex() == index.oid()) {
+                found.add(reference, "index " + session.shown(table.schema(), index.name()));
+            }
+        }
+        found.addUsers(index.oid(), 0, "index " + session.shown(table.schema(), index.name()));
+        return found;
+    }
+}

@@ -1,0 +1,160 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.stored.Dependencies;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// A part of a table or domain whose stored expression depends on other objects.
+///
+/// @param owner the oid of the table or domain
+/// @param description as messages call it
+/// @param columns of the owner; dropping one of them drops this part too
+/// @param drop removes the part, if it is still there
+public record ExpressionUse(
+        long owner,
+        String description,
+        Set<String> columns,
+        Set<Dependencies.Target> targets,
+        Runnable drop) {
+    public static List<ExpressionUse> all(Schema schema, DdlSession session) {
+        Finder finder = new Finder(schema, session, new ArrayList<>());
+        schema.tables().forEach(finder::table);
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof DomainType domain) {
+                finder.domain(domain);
+            }
+        }
+        return finder.found();
+    }
+
+    private record Finder(Schema schema, DdlSession session, List<ExpressionUse> found) {
+        void table(TableDescriptor table) {
+            String owner = session.described(table);
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                String described = "column " + column.name() + " of " + owner;
+                add(
+                        table.oid(),
+                        column.isGenerated() ? described : "default value for " + described,
+                        column.defaultSql(),
+                        List.of(column),
+                        () -> dropExpression(table, column));
+            }
+            for (CheckDescriptor check : table.checks()) {
+                add(
+                        table.oid(),
+                        "constraint " + check.name() + " on " + owner,
+                        check.expressionSql(),
+                        List.of(),
+                        () -> change(table, now -> now.withChecks(without(now.checks(), check))));
+            }
+            for (IndexDescriptor index : table.secondary()) {
+                for (ColumnDescriptor column : table.columns()) {
+                    if (column.isHidden() && index.isAbout(column.id())) {
+                        add(
+                                table.oid(),
+                                "index " + session.shown(table.schema(), index.name()),
+                                column.defaultSql(),
+                                table.columnsOf(index),
+                                () -> change(table, now -> without(now, index)));
+                    }
+                }
+            }
+            if (table.partitioning() != null) {
+                for (String key : table.partitioning().allKeys()) {
+                    add(table.oid(), owner, key, List.of(), () -> refuse("a partition key"));
+                }
+            }
+        }
+
+        void domain(DomainType domain) {
+            add(
+                    domain.oid(),
+                    "type " + session.shown(domain.schema(), domain.name()),
+                    domain.defaultSql(),
+                    List.of(),
+                    () -> refuse("the default of a domain"));
+            for (CheckDescriptor check : domain.checks()) {
+                add(
+                        domain.oid(),
+                        "constraint " + check.name(),
+                        check.expressionSql(),
+                        List.of(),
+                        () -> {
+                            DomainType now = session.changes().open().domain(domain.oid());
+                            if (now != null) {
+                                session.changes().put(now.withChecks(without(now.checks(), check)));
+                            }
+                        });
+            }
+        }
+
+        private void add(
+                long owner,
+                String description,
+                @Nullable String sql,
+                List<ColumnDescriptor> attachedTo,
+                Runnable drop) {
+            Set<Dependencies.Target> targets = Dependencies.of(sql, schema);
+            if (sql != null && !targets.isEmpty()) {
+                Set<String> columns =
+                        new HashSet<>(StoredExpressions.columns(Parser.parseExpression(sql)));
+                attachedTo.stream()
+                        .filter(column -> !column.isHidden())
+                        .forEach(column -> columns.add(column.name()));
+                found.add(new ExpressionUse(owner, description, columns, targets, drop));
+            }
+        }
+
+        private void dropExpression(TableDescriptor table, ColumnDescriptor column) {
+            TableDescriptor now = session.changes().open().table(table.oid());
+            if (now == null || now.positionOf(column.id()) < 0) {
+                return;
+            }
+            String name = now.columns().get(now.positionOf(column.id())).name();
+            if (column.isGenerated()) {
+                TableChanges.dropColumn(name, now, session);
+            } else {
+                ColumnChanges.changeDefault(name, null, now, session);
+            }
+        }
+
+        private void change(TableDescriptor table, UnaryOperator<TableDescriptor> change) {
+            TableDescriptor now = session.changes().open().table(table.oid());
+            if (now != null) {
+                session.changes().put(change.apply(now));
+            }
+        }
+
+        private static List<CheckDescriptor> without(
+                List<CheckDescriptor> checks, CheckDescriptor check) {
+            return checks.stream().filter(each -> each.oid() != check.oid()).toList();
+        }
+
+        private static TableDescriptor without(TableDescriptor table, IndexDescriptor index) {
+            return table.withSecondary(
+                            table.secondary().stream()
+                                    .filter(each -> each.oid() != index.oid())
+                                    .toList())
+                    .withoutUnusedColumns();
+        }
+
+        private static void refuse(String user) {
+            throw DdlErrors.unsupported("DROP … CASCADE of what " + user + " uses", 0);
+        }
+    }
+}

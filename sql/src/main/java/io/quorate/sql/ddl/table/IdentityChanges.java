@@ -1,0 +1,123 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Generation;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.AlterAction;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What ALTER COLUMN says of identity columns and generated ones. Values that are there stay.
+final class IdentityChanges {
+    private IdentityChanges() {}
+
+    /// @param builder for the table, to make the sequence
+    static void add(
+            AlterAction.AddIdentity add,
+            TableBuilder builder,
+            TableDescriptor found,
+            DdlSession session) {
+        ColumnDescriptor column = ColumnChanges.columnOf(found, add.column().text());
+        if (!column.notNull()) {
+            throw wrong(column, found, "must be declared NOT NULL before identity can be added");
+        }
+        if (column.identity() != Identity.NONE) {
+            throw wrong(column, found, "is already an identity column");
+        }
+        if (column.defaultSql() != null) {
+            throw wrong(column, found, "already has a default value");
+        }
+        session.changes().takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(session.changes(), found);
+        ColumnDescriptor changed = builder.identity(column, add.identity());
+        builder.sequences().forEach(session.changes()::put);
+        put(table, changed, session);
+    }
+
+    static void set(AlterAction.SetIdentity set, TableDescriptor found, DdlSession session) {
+        ColumnDescriptor column = ColumnChanges.columnOf(found, set.column().text());
+        if (column.identity() == Identity.NONE) {
+            throw wrong(column, found, "is not an identity column");
+        }
+        if (!set.options().isEmpty()) {
+            throw DdlErrors.unsupported(
+                    "changing the sequence of an identity column", set.position());
+        }
+        session.changes().takeOver(List.of(found));
+        Identity identity =
+                Boolean.TRUE.equals(set.always()) ? Identity.ALWAYS : Identity.BY_DEFAULT;
+        put(TableChanges.current(session.changes(), found), column.withIdentity(identity), session);
+    }
+
+    /// Its sequence goes, too.
+    static void drop(AlterAction.DropIdentity drop, TableDescriptor found, DdlSession session) {
+        ColumnDescriptor column = ColumnChanges.columnOf(found, drop.column().text());
+        if (column.identity() == Identity.NONE) {
+            skipOr(drop.ifExists(), column, found, "is not an identity column", session);
+            return;
+        }
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(found));
+        Dependents dependents = new Dependents(session);
+        dependents.going(found, column.name());
+        dependents.addUsersOfSequences(found, column.id());
+        dependents.judge("the identity of column " + column.name(), false);
+        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+            if (sequence.ownerTable() == found.oid() && sequence.ownerColumn() == column.id()) {
+                changes.remove(sequence);
+            }
+        }
+        put(
+                TableChanges.current(changes, found),
+                column.withIdentity(Identity.NONE).withDefault(null),
+                session);
+    }
+
+    /// DROP EXPRESSION: the column keeps what was computed.
+    static void dropExpression(
+            AlterAction.DropExpression drop, TableDescriptor found, DdlSession session) {
+        ColumnDescriptor column = ColumnChanges.columnOf(found, drop.column().text());
+        if (!column.isGenerated()) {
+            skipOr(drop.ifExists(), column, found, "is not a stored generated column", session);
+            return;
+        }
+        session.changes().takeOver(List.of(found));
+        put(
+                TableChanges.current(session.changes(), found),
+                column.generated(Generation.NONE, null),
+                session);
+    }
+
+    private static void skipOr(
+            boolean mayMiss,
+            ColumnDescriptor column,
+            TableDescriptor table,
+            String why,
+            DdlSession session) {
+        QuorateException wrong = wrong(column, table, why);
+        if (!mayMiss) {
+            throw wrong;
+        }
+        session.notice("00000", wrong.message() + ", skipping");
+    }
+
+    private static QuorateException wrong(
+            ColumnDescriptor column, TableDescriptor table, String why) {
+        return new QuorateException(
+                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "column \"" + column.name() + "\" of relation \"" + table.name() + "\" " + why);
+    }
+
+    private static void put(TableDescriptor table, ColumnDescriptor changed, DdlSession session) {
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+        columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
+        session.changes().put(table.withColumns(columns, table.nextColumnId()));
+    }
+}

@@ -1,0 +1,338 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
+import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.SortItem;
+import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
+import io.quorate.sql.parse.ast.TableStatement.IndexElement;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE INDEX, and the indexes behind ADD PRIMARY KEY and ADD UNIQUE. What is built for a table with rows
+/// lies under a number of its own.
+public final class IndexChanges {
+    private final ClusterMeta meta;
+    private final TableRewrites rewrites;
+
+    public IndexChanges(ClusterMeta meta, TableRewrites rewrites) {
+        this.rewrites = rewrites;
+        this.meta = meta;
+    }
+
+    public void create(CreateIndex statement, TableDescriptor found, DdlSession session) {
+        refuseUnsupported(statement, session);
+        StorageHints.accept(statement.storage(), statement.tablespace(), session);
+        SchemaTransaction changes = session.changes();
+        List<String> columns = columnNames(statement);
+        Name written = statement.name();
+        if (written != null && isTaken(changes, found, written.text())) {
+            if (statement.ifNotExists()) {
+                session.notice(
+                        "42P07", "relation \"" + written.text() + "\" already exists, skipping");
+                return;
+            }
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_TABLE,
+                    "relation \"" + written.text() + "\" already exists");
+        }
+        changes.takeOver(List.of(found));
+        TableDescriptor table = current(changes, found);
+        String name =
+                written != null
+                        ? written.text()
+                        : new ObjectNames(changes.open())
+                                .choose(
+                                        table.schema(),
+                                        table.name(),
+                                        String.join("_", columns),
+                                        "idx");
+        List<ColumnDescriptor> hidden = new ArrayList<>();
+        List<Integer> ids = new ArrayList<>();
+        for (int i = 0; i < statement.elements().size(); i++) {
+            Expression indexed = statement.elements().get(i).expression();
+            if (isColumn(indexed)) {
+                ColumnDescriptor column = columnOf(table, indexed);
+                TableBuilder.requireIndexable(column);
+                ids.add(column.id());
+            } else {
+                SqlType type = session.typeOfIndexed(indexed, false, table);
+                hidden.add(
+                        hidden(
+                                table,
+                                hidden.size(),
+                                columns.get(i),
+                                type,
+                                session.definitions().key(indexed, false, table)));
+                TableBuilder.requireIndexable(hidden.getLast());
+                ids.add(hidden.getLast().id());
+            }
+        }
+        Expression where = statement.where();
+        int predicateId = 0;
+        if (where != null) {
+            SqlType type = session.typeOfIndexed(where, true, table);
+            hidden.add(
+                    hidden(
+                            table,
+                            hidden.size(),
+                            "predicate",
+                            type,
+                            session.definitions().key(where, true, table)));
+            predicateId = hidden.getLast().id();
+        }
+        List<ColumnDescriptor> all = new ArrayList<>(table.columns());
+        all.addAll(hidden);
+        IndexDescriptor index =
+                new IndexDescriptor(
+                                meta.allocateIds(1),
+                                meta.allocateIds(1),
+                                1,
+                                name,
+                                statement.unique(),
+                                false,
+                                ids,
+                                null,
+                                predicateId)
+                        .including(includedIds(statement, table))
+                        .withOrders(
+                                statement.elements().stream().map(IndexChanges::orderOf).toList());
+        TableDescriptor widened =
+                hidden.isEmpty()
+                        ? table
+                        : table.withColumns(all, table.nextColumnId() + hidden.size());
+        add(changes, widened, index, session);
+    }
+
+    private static ColumnOrder orderOf(IndexElement element) {
+        boolean descending = element.direction() == SortItem.Direction.DESCENDING;
+        return new ColumnOrder(
+                descending,
+                element.nulls() == SortItem.Nulls.DEFAULT
+                        ? descending
+                        : element.nulls() == SortItem.Nulls.FIRST);
+    }
+
+    private static List<Integer> includedIds(CreateIndex statement, TableDescriptor table) {
+        return statement.include().stream()
+                .map(each -> columnOf(table, each.expression()).id())
+                .toList();
+    }
+
+    private static boolean isColumn(Expression expression) {
+        return expression instanceof Expression.ColumnReference column
+                && column.parts().size() == 1;
+    }
+
+    /// A column that stands for what an index holds or asks.
+    private static ColumnDescriptor hidden(
+            TableDescriptor table, int number, String name, SqlType type, String expression) {
+        return new ColumnDescriptor(
+                        table.nextColumnId() + number,
+                        name,
+                        type,
+                        false,
+                        null,
+                        ColumnDescriptor.Identity.NONE,
+                        null)
+                .generated(ColumnDescriptor.Generation.HIDDEN, expression);
+    }
+
+    /// ADD UNIQUE.
+    void addUnique(
+            TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(found));
+        TableDescriptor table = current(changes, found);
+        IndexDescriptor index = builder.index(key, 1, table.visibleColumns());
+        if (index.deferral().isDeferrable()) {
+            refuseDuplicates(table, index, session);
+        }
+        add(changes, table, index.withStorage(meta.allocateIds(1), 1), session);
+    }
+
+    /// An index that takes duplicates does not find any.
+    private static void refuseDuplicates(
+            TableDescriptor table, IndexDescriptor index, DdlSession session) {
+        List<String> names = new ArrayList<>();
+        for (int position : table.positionsOf(index)) {
+            names.add(Identifiers.quote(table.columns().get(position).name()));
+        }
+        String columns = String.join(", ", names);
+        String sql =
+                "SELECT "
+                        + columns
+                        + " FROM "
+                        + Identifiers.quote(List.of(table.schema(), table.name()))
+                        + " WHERE "
+                        + String.join(" IS NOT NULL AND ", names)
+                        + " IS NOT NULL GROUP BY "
+                        + columns
+                        + " HAVING count(*) > 1 LIMIT 1";
+        @Nullable Object[] values = session.firstRow(sql);
+        if (values != null) {
+            @Nullable Object[] row = new Object[table.columns().size()];
+            int next = 0;
+            for (int position : table.positionsOf(index)) {
+                row[position] = values[next++];
+            }
+            throw new Backfill(session).duplicate(table, index, row);
+        }
+    }
+
+    /// ADD PRIMARY KEY: the rows move under a new primary index, and with them every reference to
+    /// them in the other indexes.
+    void addPrimaryKey(
+            TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
+        if (!found.hasHiddenRowId()) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_TABLE_DEFINITION,
+                            "multiple primary keys for table \""
+                                    + found.name()
+                                    + "\" are not allowed")
+                    .withPosition(key.position());
+        }
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(found));
+        TableDescriptor before = current(changes, found);
+        List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
+        columns.replaceAll(column ->
+                key.columns().contains(column.name()) ? column.withNotNull(true) : column);
+        TableDescriptor after =
+                before.withColumns(columns, before.nextColumnId())
+                        .withPrimary(builder.index(key, 1, columns));
+        rewrites.rewrite(before, after, Map.of(), session);
+    }
+
+    private void add(
+            SchemaTransaction changes,
+            TableDescriptor table,
+            IndexDescriptor index,
+            DdlSession session) {
+        new Backfill(session).index(table, index, session.hiddenColumns(table));
+        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
+        secondary.add(index);
+        changes.put(table.withSecondary(secondary));
+    }
+
+    private static TableDescriptor current(SchemaTransaction changes, TableDescriptor found) {
+        TableDescriptor table = changes.open().table(found.oid());
+        if (table == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE, "relation \"" + found.name() + "\" does not exist");
+        }
+        return table;
+    }
+
+    private static boolean isTaken(SchemaTransaction changes, TableDescriptor table, String name) {
+        return changes.known().isTaken(table.schema(), name);
+    }
+
+    /// What the columns of the index are called: expressions by their function, or `expr`.
+    private static List<String> columnNames(CreateIndex statement) {
+        return IndexDescriptor.columnNames(
+                Stream.concat(statement.elements().stream(), statement.include().stream())
+                        .map(element ->
+                                switch (element.expression()) {
+                                    case Expression.ColumnReference column -> column.last();
+                                    case Expression.FunctionCall call -> call.name().last();
+                                    default -> "expr";
+                                })
+                        .toList());
+    }
+
+    private static ColumnDescriptor columnOf(TableDescriptor table, Expression written) {
+        return columnOf(table, ((Expression.ColumnReference) written).last());
+    }
+
+    static ColumnDescriptor columnOf(TableDescriptor table, String name) {
+        @Nullable ColumnDescriptor column = table.column(name);
+        if (column == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
+        }
+        return column;
+    }
+
+    private static void refuseUnsupported(CreateIndex statement, DdlSession session) {
+        if (statement.nullsNotDistinct()) {
+            throw DdlErrors.unsupported("NULLS NOT DISTINCT", statement.position());
+        }
+        switch (statement.method()) {
+            case "btree" -> {
+                // The only one there is.
+            }
+            case "hash", "brin" -> takeOtherMethod(statement, session);
+            default ->
+                    throw DdlErrors.unsupported(
+                            "access method \"" + statement.method() + "\"", statement.position());
+        }
+        for (IndexElement element : statement.elements()) {
+            if (element.collation() != null && !element.collation().last().equals("C")) {
+                throw DdlErrors.unsupported("COLLATE in an index", element.position());
+            }
+        }
+        statement.include().forEach(IndexChanges::refuseMore);
+    }
+
+    /// An index in order finds what those methods find. Their limits are kept, so that a statement means the
+    /// same elsewhere.
+    private static void takeOtherMethod(CreateIndex statement, DdlSession session) {
+        String method = "access method \"" + statement.method() + "\"";
+        String beyond =
+                statement.unique()
+                        ? "unique indexes"
+                        : !statement.include().isEmpty()
+                                ? "included columns"
+                                : statement.method().equals("hash")
+                                                && statement.elements().size() > 1
+                                        ? "multicolumn indexes"
+                                        : null;
+        if (beyond != null) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED, method + " does not support " + beyond);
+        }
+        session.notice("01000", method + " has no effect: every index is a btree");
+    }
+
+    /// Only a plain column can be included: it has no place in the order.
+    private static void refuseMore(IndexElement included) {
+        if (!isColumn(included.expression())) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "expressions are not supported in included columns");
+        }
+        String more =
+                included.collation() != null
+                        ? "a collation"
+                        : included.operatorClass() != null
+                                ? "an operator class"
+                                : included.direction() != SortItem.Direction.DEFAULT
+                                        ? "ASC/DESC options"
+                                        : included.nulls() != SortItem.Nulls.DEFAULT
+                                                ? "NULLS FIRST/LAST options"
+                                                : null;
+        if (more != null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "including column does not support " + more);
+        }
+    }
+}

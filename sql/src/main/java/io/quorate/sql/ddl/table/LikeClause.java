@@ -1,0 +1,216 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TableStatement.Like;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// `LIKE table` between the brackets of CREATE TABLE: the columns of another relation, and of its
+/// other properties those that INCLUDING names. Compression, statistics, storage and generation
+/// expressions are properties that nothing has here.
+public final class LikeClause {
+    private final Like clause;
+    private final Relation source;
+    private final Schema schema;
+
+    public LikeClause(Like clause, Schema schema, DdlSession session) {
+        this.clause = clause;
+        this.schema = schema;
+        QualifiedName name = clause.table();
+        Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
+        if (found == null) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_TABLE,
+                            "relation \"" + String.join(".", name.parts()) + "\" does not exist")
+                    .withPosition(name.position());
+        }
+        source = found;
+    }
+
+    private boolean includes(String what) {
+        return clause.including().contains(what);
+    }
+
+    public void copyTo(TableBuilder builder) {
+        if (!(source instanceof TableDescriptor table)) {
+            for (RelationColumn column : source.columns()) {
+                builder.copiedColumn(
+                        new ColumnDescriptor(
+                                0,
+                                column.name(),
+                                column.type(),
+                                column.notNull(),
+                                null,
+                                Identity.NONE,
+                                null),
+                        clause.position());
+            }
+            return;
+        }
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            copyColumn(table, column, builder);
+        }
+        if (includes("CONSTRAINTS")) {
+            for (CheckDescriptor check : table.checks()) {
+                builder.copiedCheck(
+                        new Name(check.name(), clause.position()),
+                        Parser.parseExpression(check.expressionSql()));
+            }
+        }
+        if (includes("INDEXES")) {
+            for (IndexDescriptor index : table.indexes()) {
+                if (!index.columnIds().isEmpty()) {
+                    copyIndex(table, index, builder);
+                }
+            }
+        }
+    }
+
+    private void copyColumn(TableDescriptor table, ColumnDescriptor column, TableBuilder builder) {
+        ColumnDescriptor copy =
+                new ColumnDescriptor(
+                        0,
+                        column.name(),
+                        column.type(),
+                        column.notNull(),
+                        null,
+                        Identity.NONE,
+                        null);
+        if (column.identity() != Identity.NONE) {
+            if (includes("IDENTITY")) {
+                builder.copiedIdentity(
+                        copy, column.identity(), sequenceOf(table, column), clause.position());
+            } else {
+                builder.copiedColumn(copy, clause.position());
+            }
+            return;
+        }
+        if (column.isGenerated()) {
+            String sql = column.defaultSql();
+            builder.copiedColumn(
+                    includes("GENERATED") && sql != null
+                            ? copy.generated(ColumnDescriptor.Generation.STORED, sql)
+                            : copy,
+                    clause.position());
+            return;
+        }
+        builder.copiedColumn(
+                includes("DEFAULTS") ? copy.withDefault(column.defaultSql()) : copy,
+                clause.position());
+    }
+
+    private SequenceDescriptor sequenceOf(TableDescriptor table, ColumnDescriptor column) {
+        for (SequenceDescriptor sequence : schema.sequences()) {
+            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+                return sequence;
+            }
+        }
+        throw new IllegalStateException("an identity column owns a sequence");
+    }
+
+    private void copyIndex(TableDescriptor table, IndexDescriptor index, TableBuilder builder) {
+        List<String> columns = names(table, index.columnIds());
+        List<String> included = names(table, index.includedIds());
+        if (index.isPartial()
+                || index.columnIds().stream()
+                        .anyMatch(id -> table.columns().get(table.positionOf(id)).isHidden())) {
+            throw DdlErrors.unsupported(
+                    "LIKE … INCLUDING INDEXES of a partial index or one on an expression",
+                    clause.position());
+        }
+        if (index.primary() || index.constraint() != null) {
+            builder.copiedKey(
+                    new TableBuilder.Key(
+                            null,
+                            index.primary(),
+                            columns,
+                            included,
+                            index.deferral(),
+                            clause.position()));
+        } else {
+            builder.copiedIndex(columns, index.orders(), included, index.isDistinct());
+        }
+    }
+
+    private static List<String> names(TableDescriptor table, List<Integer> columnIds) {
+        return columnIds.stream()
+                .map(id -> table.columns().get(table.positionOf(id)).name())
+                .toList();
+    }
+
+    private static boolean isCopy(
+            TableDescriptor made, IndexDescriptor copy, TableDescriptor table, IndexDescriptor of) {
+        return copy.primary() == of.primary()
+                && copy.orders().equals(of.orders())
+                && names(made, copy.columnIds()).equals(names(table, of.columnIds()))
+                && names(made, copy.includedIds()).equals(names(table, of.includedIds()));
+    }
+
+    /// The comments on what was copied, once the new table is there.
+    public void copyComments(TableDescriptor made, SchemaTransaction changes) {
+        if (!includes("COMMENTS")) {
+            return;
+        }
+        for (Map.Entry<CommentTarget, String> comment : schema.comments().entrySet()) {
+            CommentTarget target = copied(comment.getKey(), made);
+            if (target != null) {
+                changes.comment(target, comment.getValue());
+            }
+        }
+    }
+
+    /// What a comment on the source is about in the new table; null where it is about nothing there.
+    private @Nullable CommentTarget copied(CommentTarget target, TableDescriptor made) {
+        if (target.objectOid() == source.oid() && target.subId() > 0) {
+            for (int i = 0; i < source.columns().size(); i++) {
+                int number =
+                        source instanceof TableDescriptor table
+                                ? table.columns().get(i).id()
+                                : i + 1;
+                ColumnDescriptor column = made.column(source.columns().get(i).name());
+                if (number == target.subId() && column != null) {
+                    return new CommentTarget(target.classOid(), made.oid(), column.id());
+                }
+            }
+        }
+        if (source instanceof TableDescriptor table) {
+            for (CheckDescriptor check : table.checks()) {
+                if (check.oid() == target.objectOid()) {
+                    return made.checks().stream()
+                            .filter(each -> each.name().equals(check.name()))
+                            .map(each -> new CommentTarget(target.classOid(), each.oid(), 0))
+                            .findFirst()
+                            .orElse(null);
+                }
+            }
+            IndexDescriptor index = table.index(target.objectOid());
+            if (index != null) {
+                return made.indexes().stream()
+                        .filter(each -> isCopy(made, each, table, index))
+                        .map(each -> new CommentTarget(target.classOid(), each.oid(), 0))
+                        .findFirst()
+                        .orElse(null);
+            }
+        }
+        return null;
+    }
+}

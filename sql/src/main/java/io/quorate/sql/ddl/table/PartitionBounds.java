@@ -1,0 +1,254 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.Partitioning.Bound;
+import io.quorate.sql.catalog.Partitioning.Limit;
+import io.quorate.sql.catalog.Partitioning.Partition;
+import io.quorate.sql.catalog.Partitioning.Strategy;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.TableStatement.IndexElement;
+import io.quorate.sql.parse.ast.TableStatement.PartitionBound;
+import io.quorate.sql.parse.ast.TableStatement.PartitionBy;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.sql.type.value.Datums;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads how a table is parted, and the bounds of its partitions, which may not overlap.
+public final class PartitionBounds {
+    private final Partitioning parts;
+    private final List<SqlType> types = new ArrayList<>();
+    private final DdlSession session;
+
+    /// @param table that holds the rows of what is parted
+    PartitionBounds(TableDescriptor table, Partitioning parts, DdlSession session) {
+        this.parts = parts;
+        this.session = session;
+        for (String key : parts.keys()) {
+            types.add(session.typeOfIndexed(Parser.parseExpression(key), false, table));
+        }
+    }
+
+    /// What PARTITION BY says of a table, which has no partitions yet.
+    public static Partitioning partitioning(
+            PartitionBy by, TableDescriptor table, DdlSession session) {
+        Strategy strategy =
+                switch (by.strategy()) {
+                    case "list" -> Strategy.LIST;
+                    case "range" -> Strategy.RANGE;
+                    case "hash" -> throw DdlErrors.unsupported("PARTITION BY HASH", by.position());
+                    default ->
+                            throw new QuorateException(
+                                            ErrorCode.INVALID_PARAMETER_VALUE,
+                                            "unrecognized partitioning strategy \""
+                                                    + by.strategy()
+                                                    + "\"")
+                                    .withPosition(by.position());
+                };
+        if (strategy == Strategy.LIST && by.elements().size() > 1) {
+            throw invalid("cannot use \"list\" partition strategy with more than one column");
+        }
+        List<String> keys = new ArrayList<>();
+        for (IndexElement element : by.elements()) {
+            keys.add(key(element, table, session));
+        }
+        return new Partitioning(strategy, keys, List.of());
+    }
+
+    private static String key(IndexElement element, TableDescriptor table, DdlSession session) {
+        if (element.collation() != null) {
+            DdlErrors.refuseCollation(element.collation());
+        }
+        if (element.operatorClass() != null) {
+            throw DdlErrors.unsupported("an operator class in PARTITION BY", element.position());
+        }
+        for (String name : StoredExpressions.columns(element.expression())) {
+            ColumnDescriptor column = table.column(name);
+            if (column == null) {
+                boolean alone = element.expression() instanceof Expression.ColumnReference;
+                throw new QuorateException(
+                                ErrorCode.UNDEFINED_COLUMN,
+                                "column \""
+                                        + name
+                                        + "\" "
+                                        + (alone ? "named in partition key " : "")
+                                        + "does not exist")
+                        .withPosition(element.position());
+            }
+            if (column.isGenerated()) {
+                throw invalid("cannot use generated column in partition key");
+            }
+        }
+        if (StoredExpressions.columns(element.expression()).isEmpty()) {
+            throw invalid("cannot use constant expression as partition key");
+        }
+        SqlType type = session.typeOfIndexed(element.expression(), false, table);
+        if (!Datums.isComparable(type)) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "data type "
+                            + type.format()
+                            + " has no default operator class for access method \"btree\"");
+        }
+        return session.definitions().key(element.expression(), false, table);
+    }
+
+    /// A bound that no partition has a part of.
+    Bound bound(String name, PartitionBound written) {
+        Bound bound =
+                switch (written) {
+                    case PartitionBound.Default _ -> new Bound.Default();
+                    case PartitionBound.In in -> in(in);
+                    case PartitionBound.Range range -> range(name, range);
+                    case PartitionBound.Hash _ -> throw wrongKind();
+                };
+        for (Partition each : parts.partitions()) {
+            if (overlap(bound, each.bound())) {
+                throw invalid(
+                        bound instanceof Bound.Default
+                                ? "partition \""
+                                        + name
+                                        + "\" conflicts with existing default partition \""
+                                        + each.name()
+                                        + "\""
+                                : "partition \""
+                                        + name
+                                        + "\" would overlap partition \""
+                                        + each.name()
+                                        + "\"");
+            }
+        }
+        return bound;
+    }
+
+    private QuorateException wrongKind() {
+        return new QuorateException(
+                ErrorCode.INVALID_TABLE_DEFINITION,
+                "invalid bound specification for a "
+                        + (parts.strategy() == Strategy.LIST ? "list" : "range")
+                        + " partition");
+    }
+
+    private Bound in(PartitionBound.In written) {
+        if (parts.strategy() != Strategy.LIST) {
+            throw wrongKind();
+        }
+        List<@Nullable String> values = new ArrayList<>();
+        for (Expression each : written.values()) {
+            String value = value(each, 0);
+            if (!values.contains(value)) {
+                values.add(value);
+            }
+        }
+        return new Bound.In(values);
+    }
+
+    private Bound range(String name, PartitionBound.Range written) {
+        if (parts.strategy() != Strategy.RANGE) {
+            throw wrongKind();
+        }
+        Bound.Range range =
+                new Bound.Range(limits(written.from(), "FROM"), limits(written.to(), "TO"));
+        if (compare(range.from(), range.to()) >= 0) {
+            throw invalid("empty range bound specified for partition \"" + name + "\"");
+        }
+        return range;
+    }
+
+    private List<Limit> limits(List<Expression> written, String word) {
+        if (written.size() != types.size()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    word + " must specify exactly one value per partitioning column");
+        }
+        List<Limit> limits = new ArrayList<>();
+        for (int i = 0; i < written.size(); i++) {
+            Limit limit = limit(written.get(i), i);
+            int before = i == 0 ? 0 : limits.getLast().side();
+            if (before != 0 && limit.side() != before) {
+                String open = before < 0 ? "MINVALUE" : "MAXVALUE";
+                throw new QuorateException(
+                        ErrorCode.DATATYPE_MISMATCH,
+                        "every bound following " + open + " must also be " + open);
+            }
+            limits.add(limit);
+        }
+        return limits;
+    }
+
+    private Limit limit(Expression written, int key) {
+        if (written instanceof Expression.ColumnReference word && word.parts().size() == 1) {
+            if (word.last().equals("minvalue")) {
+                return Limit.LEAST;
+            }
+            if (word.last().equals("maxvalue")) {
+                return Limit.GREATEST;
+            }
+        }
+        String value = value(written, key);
+        if (value == null) {
+            throw invalid("cannot specify NULL in range bound");
+        }
+        return new Limit(value, 0);
+    }
+
+    private @Nullable String value(Expression written, int key) {
+        if (!StoredExpressions.columns(written).isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot use column reference in partition bound expression")
+                    .withPosition(written.position());
+        }
+        SqlType type = types.get(key);
+        Object value = session.evaluate(written, type);
+        return value == null ? null : TypeText.encode(type, value, SessionFormat.DEFAULT);
+    }
+
+    private boolean overlap(Bound one, Bound other) {
+        return switch (one) {
+            case Bound.Default _ -> other instanceof Bound.Default;
+            case Bound.In in ->
+                    other instanceof Bound.In taken
+                            && in.values().stream().anyMatch(taken.values()::contains);
+            case Bound.Range range ->
+                    other instanceof Bound.Range taken
+                            && compare(range.from(), taken.to()) < 0
+                            && compare(taken.from(), range.to()) < 0;
+        };
+    }
+
+    /// As rows are compared.
+    private int compare(List<Limit> one, List<Limit> other) {
+        for (int i = 0; i < one.size(); i++) {
+            String left = one.get(i).text();
+            String right = other.get(i).text();
+            int order =
+                    left == null || right == null
+                            ? Integer.compare(one.get(i).side(), other.get(i).side())
+                            : Datums.compare(types.get(i), decoded(left, i), decoded(right, i));
+            if (order != 0 || left == null) {
+                return order;
+            }
+        }
+        return 0;
+    }
+
+    private Object decoded(String text, int key) {
+        return Partitioning.value(types.get(key), text);
+    }
+
+    private static QuorateException invalid(String message) {
+        return new QuorateException(ErrorCode.INVALID_OBJECT_DEFINITION, message);
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Option;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The clauses that tell PostgreSQL how to lay data out and mean nothing here. They are accepted with
+/// a notice so that its scripts run; this is the whole list.
+public final class StorageHints {
+    private static final Set<String> KNOWN =
+            Set.of(
+                    "autosummarize",
+                    "autovacuum_analyze_scale_factor",
+                    "autovacuum_analyze_threshold",
+                    "autovacuum_enabled",
+                    "autovacuum_freeze_max_age",
+                    "autovacuum_freeze_min_age",
+                    "autovacuum_freeze_table_age",
+                    "autovacuum_multixact_freeze_max_age",
+                    "autovacuum_multixact_freeze_min_age",
+                    "autovacuum_multixact_freeze_table_age",
+                    "autovacuum_vacuum_cost_delay",
+                    "autovacuum_vacuum_cost_limit",
+                    "autovacuum_vacuum_insert_scale_factor",
+                    "autovacuum_vacuum_insert_threshold",
+                    "autovacuum_vacuum_scale_factor",
+                    "autovacuum_vacuum_threshold",
+                    "buffering",
+                    "deduplicate_items",
+                    "fastupdate",
+                    "fillfactor",
+                    "gin_pending_list_limit",
+                    "log_autovacuum_min_duration",
+                    "pages_per_range",
+                    "parallel_workers",
+                    "toast_tuple_target",
+                    "vacuum_index_cleanup",
+                    "vacuum_truncate");
+
+    /// Before an option that is about long values only.
+    private static final String OF_LONG_VALUES = "toast.";
+
+    private StorageHints() {}
+
+    public static void accept(List<Option> options, @Nullable Name tablespace, DdlSession session) {
+        for (Option option : options) {
+            String name = option.name();
+            if (name.startsWith(OF_LONG_VALUES)) {
+                name = name.substring(OF_LONG_VALUES.length());
+            }
+            if (!KNOWN.contains(name)) {
+                throw new QuorateException(
+                                ErrorCode.INVALID_PARAMETER_VALUE,
+                                "unrecognized parameter \"" + option.name() + "\"")
+                        .withPosition(option.position());
+            }
+            session.notice("01000", "storage parameter \"" + option.name() + "\" has no effect");
+        }
+        if (tablespace != null) {
+            session.notice("01000", "tablespace \"" + tablespace.text() + "\" has no effect");
+        }
+    }
+}

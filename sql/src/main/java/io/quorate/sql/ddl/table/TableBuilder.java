@@ -1,0 +1,523 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TableDraft;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.TypeResolver;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
+import io.quorate.sql.stored.BoundSql;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.value.Datums;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers the columns and constraints of a table that is being created, or added to one, and makes
+/// the descriptors of it.
+public final class TableBuilder {
+    private static final Map<String, SqlType> SERIALS =
+            Map.of(
+                    "smallserial", SqlType.INT2,
+                    "serial2", SqlType.INT2,
+                    "serial", SqlType.INT4,
+                    "serial4", SqlType.INT4,
+                    "bigserial", SqlType.INT8,
+                    "serial8", SqlType.INT8);
+
+    private final DdlSession session;
+    private final ClusterMeta meta;
+    private final Schema schema;
+    private final String schemaName;
+    private final String tableName;
+    private final long tableOid;
+    private final ObjectNames names;
+    private final List<ColumnDescriptor> columns = new ArrayList<>();
+    private final List<SequenceDescriptor> sequences = new ArrayList<>();
+    private final List<Key> keys = new ArrayList<>();
+    private final List<PendingCheck> checks = new ArrayList<>();
+    private final List<PendingIndex> plainIndexes = new ArrayList<>();
+    private final List<PendingReference> references = new ArrayList<>();
+    private int nextColumnId = 1;
+
+    /// A PRIMARY KEY or UNIQUE constraint.
+    record Key(
+            @Nullable Name name,
+            boolean primary,
+            List<String> columns,
+            List<String> included,
+            Deferral deferral,
+            int position) {}
+
+    private record PendingCheck(@Nullable Name name, Expression condition) {}
+
+    /// A FOREIGN KEY whose other table is looked up once this one is there.
+    private record PendingReference(Constraint.ForeignKey written, List<String> columns) {}
+
+    /// An index that serves no constraint.
+    private record PendingIndex(
+            List<String> columns,
+            List<ColumnOrder> orders,
+            List<String> included,
+            boolean unique) {}
+
+    public TableBuilder(
+            DdlSession session,
+            ClusterMeta meta,
+            Schema schema,
+            String schemaName,
+            String tableName,
+            long tableOid,
+            int nextColumnId) {
+        this.session = session;
+        this.meta = meta;
+        this.schema = schema;
+        this.schemaName = schemaName;
+        this.tableName = tableName;
+        this.tableOid = tableOid;
+        this.nextColumnId = nextColumnId;
+        names = new ObjectNames(schema);
+    }
+
+    public void column(ColumnDefinition definition) {
+        String name = definition.name().text();
+        refuseTaken(name, definition.position());
+        if (definition.collation() != null) {
+            DdlErrors.refuseCollation(definition.collation());
+        }
+        if (definition.type() == null) {
+            throw DdlErrors.unsupported("CREATE TABLE OF", definition.position());
+        }
+        int id = nextColumnId++;
+        SqlType serial = SERIALS.get(definition.type().name().last().toLowerCase(Locale.ROOT));
+        boolean isSerial = serial != null && !definition.type().isArray();
+        SqlType type =
+                isSerial && serial != null
+                        ? serial
+                        : TypeResolver.resolve(definition.type(), schema, session.searchPath());
+        ColumnDescriptor column =
+                new ColumnDescriptor(id, name, type, isSerial, null, Identity.NONE, null);
+        if (TypeResolver.made(definition.type(), schema, session.searchPath())
+                instanceof TypeDescriptor.DomainType domain) {
+            column = column.withDomain(domain.oid());
+        }
+        column = column.withDimensions(definition.type().arrayBounds().size());
+        if (isSerial) {
+            column = column.withDefault(nextOf(ownSequence(column, type, List.of())));
+        }
+        for (Constraint constraint : definition.constraints()) {
+            column = constrain(column, constraint);
+        }
+        columns.add(column);
+    }
+
+    private void refuseTaken(String columnName, int position) {
+        if (columns.stream().anyMatch(column -> column.name().equals(columnName))) {
+            throw new QuorateException(
+                            ErrorCode.DUPLICATE_COLUMN,
+                            "column \"" + columnName + "\" specified more than once")
+                    .withPosition(position);
+        }
+    }
+
+    /// A column taken over from elsewhere; its number is given here.
+    void copiedColumn(ColumnDescriptor column, int position) {
+        refuseTaken(column.name(), position);
+        columns.add(column.withId(nextColumnId++));
+    }
+
+    /// An identity column with a sequence like another.
+    void copiedIdentity(
+            ColumnDescriptor column, Identity identity, SequenceDescriptor like, int position) {
+        refuseTaken(column.name(), position);
+        ColumnDescriptor numbered = column.withId(nextColumnId++);
+        String name = names.choose(schemaName, tableName, column.name(), "seq");
+        SequenceDescriptor sequence =
+                new SequenceDescriptor(
+                        meta.allocateIds(1),
+                        schemaName,
+                        name,
+                        like.type(),
+                        like.start(),
+                        like.increment(),
+                        like.minimum(),
+                        like.maximum(),
+                        like.cycles(),
+                        tableOid,
+                        numbered.id(),
+                        like.cache());
+        sequences.add(sequence);
+        columns.add(
+                new ColumnDescriptor(
+                        numbered.id(),
+                        column.name(),
+                        column.type(),
+                        true,
+                        nextOf(sequence),
+                        identity,
+                        null));
+    }
+
+    void copiedCheck(Name name, Expression condition) {
+        checks.add(new PendingCheck(name, condition));
+    }
+
+    void copiedKey(Key key) {
+        keys.add(key);
+    }
+
+    void copiedIndex(
+            List<String> indexColumns,
+            List<ColumnOrder> orders,
+            List<String> included,
+            boolean unique) {
+        plainIndexes.add(new PendingIndex(indexColumns, orders, included, unique));
+    }
+
+    /// A constraint of the table.
+    public void constraint(Constraint constraint) {
+        switch (constraint) {
+            case Constraint.Key key -> key(key, key.columns().stream().map(Name::text).toList());
+            case Constraint.Check check -> check(check);
+            case Constraint.ForeignKey key ->
+                    references.add(
+                            new PendingReference(
+                                    key, key.columns().stream().map(Name::text).toList()));
+            case Constraint.Exclude exclude ->
+                    throw DdlErrors.unsupported("EXCLUDE", exclude.position());
+            case Constraint.NotNull _,
+                    Constraint.Null _,
+                    Constraint.Default _,
+                    Constraint.Generated _,
+                    Constraint.Identity _ ->
+                    throw DdlErrors.unsupported(
+                            "this constraint on a table", constraint.position());
+        }
+    }
+
+    static Deferral deferral(Constraint.Deferral written) {
+        return switch (written) {
+            case NOT_DEFERRABLE -> Deferral.NOT_DEFERRABLE;
+            case DEFERRABLE -> Deferral.INITIALLY_IMMEDIATE;
+            case INITIALLY_DEFERRED -> Deferral.INITIALLY_DEFERRED;
+        };
+    }
+
+    private void check(Constraint.Check check) {
+        if (check.noInherit()) {
+            throw DdlErrors.unsupported("NO INHERIT", check.position());
+        }
+        checks.add(new PendingCheck(check.name(), check.condition()));
+    }
+
+    public List<SequenceDescriptor> sequences() {
+        return sequences;
+    }
+
+    List<ColumnDescriptor> columns() {
+        return columns;
+    }
+
+    List<Key> keys() {
+        return keys;
+    }
+
+    int nextColumnId() {
+        return nextColumnId;
+    }
+
+    /// The new table, without its checks, and with its defaults not bound yet.
+    public TableDescriptor build() {
+        Key primaryKey = null;
+        for (Key key : keys) {
+            if (key.primary() && primaryKey != null) {
+                throw new QuorateException(
+                                ErrorCode.INVALID_TABLE_DEFINITION,
+                                "multiple primary keys for table \""
+                                        + tableName
+                                        + "\" are not allowed")
+                        .withPosition(key.position());
+            }
+            primaryKey = key.primary() ? key : primaryKey;
+        }
+        if (primaryKey != null) {
+            setNotNull(primaryKey);
+        }
+        int keyId = 1;
+        IndexDescriptor primary =
+                primaryKey == null ? hiddenPrimary(keyId++) : index(primaryKey, keyId++, columns);
+        List<IndexDescriptor> secondary = new ArrayList<>();
+        for (Key key : keys) {
+            if (!key.primary()) {
+                secondary.add(index(key, keyId++, columns));
+            }
+        }
+        for (PendingIndex index : plainIndexes) {
+            secondary.add(plainIndex(index, keyId++));
+        }
+        return new TableDraft(tableOid, schemaName, tableName)
+                .columns(columns)
+                .primary(primary)
+                .secondary(secondary)
+                .nextColumnId(nextColumnId)
+                .build();
+    }
+
+    public List<CheckDescriptor> buildChecks(TableDescriptor table) {
+        List<CheckDescriptor> built = new ArrayList<>();
+        for (PendingCheck check : checks) {
+            Name written = check.name();
+            String name = written != null ? written.text() : checkName(check);
+            built.add(
+                    new CheckDescriptor(
+                            meta.allocateIds(1),
+                            name,
+                            session.definitions().check(check.condition(), table)));
+        }
+        return built;
+    }
+
+    /// The foreign keys of a table that is there in all other respects.
+    public List<ForeignKeyDescriptor> buildReferences(TableDescriptor itself, Schema schema) {
+        List<ForeignKeyDescriptor> built = new ArrayList<>();
+        for (PendingReference reference : references) {
+            Constraint.ForeignKey written = reference.written();
+            Name name = written.name();
+            built.add(
+                    ForeignKeys.resolve(
+                            written,
+                            reference.columns(),
+                            itself,
+                            ForeignKeys.referenced(written, itself, schema, session),
+                            meta.allocateIds(1),
+                            name != null
+                                    ? name.text()
+                                    : names.chooseConstraint(
+                                            schemaName,
+                                            tableName,
+                                            String.join("_", reference.columns()),
+                                            "fkey")));
+        }
+        return built;
+    }
+
+    /// A check is named after its column if it has just one, wherever it stands.
+    private String checkName(PendingCheck check) {
+        Set<String> named = StoredExpressions.columns(check.condition());
+        String column = named.size() == 1 ? named.iterator().next() : "";
+        return names.chooseConstraint(schemaName, tableName, column, "check");
+    }
+
+    private IndexDescriptor plainIndex(PendingIndex index, int keyId) {
+        List<Integer> ids = new ArrayList<>();
+        for (String name : index.columns()) {
+            ids.add(idOf(name, columns, 0));
+        }
+        String name = chosenName(index.columns(), index.included(), "idx");
+        return new IndexDescriptor(
+                        meta.allocateIds(1), keyId, name, index.unique(), false, ids, null)
+                .including(includedIds(index.included(), columns, 0))
+                .withOrders(index.orders());
+    }
+
+    boolean hasChecks() {
+        return !checks.isEmpty();
+    }
+
+    /// The index behind a key constraint over these columns.
+    IndexDescriptor index(Key key, int keyId, List<ColumnDescriptor> of) {
+        List<Integer> ids = new ArrayList<>();
+        for (String name : key.columns()) {
+            ids.add(idOf(name, of, key.position()));
+        }
+        if (ids.stream().distinct().count() < ids.size()) {
+            throw new QuorateException(
+                            ErrorCode.DUPLICATE_COLUMN,
+                            "column appears twice in "
+                                    + (key.primary() ? "primary key" : "unique")
+                                    + " constraint")
+                    .withPosition(key.position());
+        }
+        Name written = key.name();
+        String name;
+        if (written != null) {
+            name = names.take(schemaName, written.text());
+        } else if (key.primary()) {
+            name = names.choose(schemaName, tableName, "", "pkey");
+        } else {
+            name = chosenName(key.columns(), key.included(), "key");
+        }
+        return new IndexDescriptor(meta.allocateIds(1), keyId, name, true, key.primary(), ids, name)
+                .withDeferral(key.deferral())
+                .including(includedIds(key.included(), of, key.position()));
+    }
+
+    private String chosenName(List<String> ofIndex, List<String> included, String kind) {
+        List<String> all = Stream.concat(ofIndex.stream(), included.stream()).toList();
+        return names.choose(
+                schemaName, tableName, String.join("_", IndexDescriptor.columnNames(all)), kind);
+    }
+
+    private static List<Integer> includedIds(
+            List<String> names, List<ColumnDescriptor> of, int position) {
+        return names.stream().map(name -> columnOf(name, of, position).id()).toList();
+    }
+
+    private IndexDescriptor hiddenPrimary(int keyId) {
+        return new IndexDescriptor(0, keyId, "", true, true, List.of(), null);
+    }
+
+    /// 42704 for a type whose values have no order.
+    static void requireIndexable(ColumnDescriptor column) {
+        if (column.type().kind() == TypeKind.RECORD) {
+            throw DdlErrors.unsupported("an index on a composite type", 0);
+        }
+        if (!Datums.isComparable(column.type())) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT,
+                            "data type "
+                                    + column.type().format()
+                                    + " has no default operator class for access method \"btree\"")
+                    .withHint(
+                            "You must specify an operator class for the index or define a default"
+                                    + " operator class for the data type.");
+        }
+    }
+
+    private static int idOf(String name, List<ColumnDescriptor> of, int position) {
+        ColumnDescriptor column = columnOf(name, of, position);
+        requireIndexable(column);
+        return column.id();
+    }
+
+    private static ColumnDescriptor columnOf(String name, List<ColumnDescriptor> of, int position) {
+        for (ColumnDescriptor column : of) {
+            if (column.name().equals(name)) {
+                return column;
+            }
+        }
+        throw new QuorateException(
+                        ErrorCode.UNDEFINED_COLUMN,
+                        "column \"" + name + "\" named in key does not exist")
+                .withPosition(position);
+    }
+
+    private void setNotNull(Key primaryKey) {
+        columns.replaceAll(column ->
+                primaryKey.columns().contains(column.name()) ? column.withNotNull(true) : column);
+    }
+
+    private ColumnDescriptor constrain(ColumnDescriptor column, Constraint constraint) {
+        return switch (constraint) {
+            case Constraint.NotNull _ -> column.withNotNull(true);
+            case Constraint.Null _ -> column;
+            case Constraint.Default value ->
+                    column.withDefault(StoredExpressions.draft(value.value()));
+            case Constraint.Check check -> {
+                check(check);
+                yield column;
+            }
+            case Constraint.Key key -> {
+                key(key, List.of(column.name()));
+                yield column;
+            }
+            case Constraint.Identity identity -> identity(column, identity);
+            case Constraint.Generated generated -> generated(column, generated);
+            case Constraint.ForeignKey key -> {
+                references.add(new PendingReference(key, List.of(column.name())));
+                yield column;
+            }
+            case Constraint.Exclude exclude ->
+                    throw DdlErrors.unsupported("EXCLUDE", exclude.position());
+        };
+    }
+
+    private ColumnDescriptor generated(ColumnDescriptor column, Constraint.Generated generated) {
+        if (column.defaultSql() != null) {
+            throw new QuorateException(
+                            ErrorCode.SYNTAX_ERROR,
+                            "both "
+                                    + (column.identity() == Identity.NONE ? "default" : "identity")
+                                    + " and generation expression specified for column \""
+                                    + column.name()
+                                    + "\" of table \""
+                                    + tableName
+                                    + "\"")
+                    .withPosition(generated.position());
+        }
+        return column.generated(
+                ColumnDescriptor.Generation.STORED, StoredExpressions.draft(generated.value()));
+    }
+
+    private void key(Constraint.Key key, List<String> keyColumns) {
+        if (key.usingIndex() != null) {
+            throw DdlErrors.unsupported("USING INDEX", key.position());
+        }
+        if (key.nullsNotDistinct()) {
+            throw DdlErrors.unsupported("NULLS NOT DISTINCT", key.position());
+        }
+        if (key.primary() && key.deferral() == Constraint.Deferral.INITIALLY_DEFERRED) {
+            throw DdlErrors.unsupported("INITIALLY DEFERRED of a primary key", key.position());
+        }
+        StorageHints.accept(key.storage(), key.tablespace(), session);
+        keys.add(
+                new Key(
+                        key.name(),
+                        key.primary(),
+                        keyColumns,
+                        key.include().stream().map(Name::text).toList(),
+                        deferral(key.deferral()),
+                        key.position()));
+    }
+
+    /// With a sequence of its own.
+    ColumnDescriptor identity(ColumnDescriptor column, Constraint.Identity identity) {
+        SequenceDescriptor sequence = ownSequence(column, column.type(), identity.options());
+        return column.withNotNull(true)
+                .withDefault(nextOf(sequence))
+                .withIdentity(identity.always() ? Identity.ALWAYS : Identity.BY_DEFAULT);
+    }
+
+    private SequenceDescriptor ownSequence(
+            ColumnDescriptor column, SqlType type, List<Constraint.SequenceOption> options) {
+        String name = names.choose(schemaName, tableName, column.name(), "seq");
+        SequenceDescriptor sequence =
+                SequenceBuilder.build(
+                        meta.allocateIds(1),
+                        schemaName,
+                        name,
+                        type,
+                        options,
+                        tableOid,
+                        column.id());
+        sequences.add(sequence);
+        return sequence;
+    }
+
+    private static String nextOf(SequenceDescriptor sequence) {
+        return "nextval(" + BoundSql.constant(SqlType.REGCLASS, sequence.oid()) + ")";
+    }
+}

@@ -1,0 +1,388 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.region.RegionAdmin;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.role.Grants;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.encoding.ValueEncoding;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The actions of ALTER TABLE, one at a time.
+public final class TableChanges {
+    private final ClusterMeta meta;
+    private final Grants grants;
+    private final ConstraintChanges constraints;
+    private final RegionAdmin regions;
+    private final TableRewrites rewrites;
+    private final TypeChanges types;
+
+    public TableChanges(
+            ClusterMeta meta,
+            TableRewrites rewrites,
+            IndexChanges indexes,
+            RegionAdmin regions,
+            Grants grants) {
+        this.grants = grants;
+        this.meta = meta;
+        this.rewrites = rewrites;
+        this.types = new TypeChanges(rewrites);
+        this.constraints = new ConstraintChanges(indexes);
+        this.regions = regions;
+    }
+
+    /// The actions of one statement in the order in which they are carried out, PostgreSQL's: what goes,
+    /// new types (all in one step), new columns, new constraints, and the rest.
+    public static List<List<AlterAction>> steps(List<AlterAction> actions) {
+        List<List<AlterAction>> steps = new ArrayList<>();
+        List<AlterAction> ordered = new ArrayList<>(actions);
+        ordered.sort(Comparator.comparingInt(TableChanges::pass));
+        for (AlterAction action : ordered) {
+            boolean joins =
+                    action instanceof AlterAction.AlterType
+                            && !steps.isEmpty()
+                            && steps.getLast().getFirst() instanceof AlterAction.AlterType;
+            if (joins) {
+                steps.getLast().add(action);
+            } else {
+                steps.add(new ArrayList<>(List.of(action)));
+            }
+        }
+        return steps;
+    }
+
+    private static int pass(AlterAction action) {
+        return switch (action) {
+            case AlterAction.DropColumn _,
+                    AlterAction.DropConstraint _,
+                    AlterAction.DropDefault _,
+                    AlterAction.DropNotNull _,
+                    AlterAction.DropExpression _,
+                    AlterAction.DropIdentity _ ->
+                    0;
+            case AlterAction.AlterType _ -> 1;
+            case AlterAction.AddColumn _ -> 2;
+            case AlterAction.SetNotNull _, AlterAction.SetIdentity _ -> 3;
+            case AlterAction.AddConstraint add ->
+                    add.constraint() instanceof Constraint.Key ? 4 : 5;
+            case AlterAction.SetDefault _, AlterAction.AddIdentity _ -> 5;
+            default -> 6;
+        };
+    }
+
+    /// Carries out one of the [#steps].
+    public void apply(List<AlterAction> step, TableDescriptor table, DdlSession session) {
+        AlterAction action = step.getFirst();
+        switch (action) {
+            case AlterAction.AddColumn add -> addColumn(add, table, session);
+            case AlterAction.DropColumn drop -> dropColumn(drop, table, session);
+            case AlterAction.AddConstraint add ->
+                    constraints.add(
+                            add, builder(session.changes(), table, session), table, session);
+            case AlterAction.AlterConstraint alter ->
+                    ConstraintChanges.alter(alter, table, session);
+            case AlterAction.DropConstraint drop -> ConstraintChanges.drop(drop, table, session);
+            case AlterAction.RenameConstraint rename ->
+                    ConstraintChanges.rename(rename, table, session);
+            case AlterAction.SetDefault set ->
+                    ColumnChanges.changeDefault(set.column().text(), set.value(), table, session);
+            case AlterAction.DropDefault drop ->
+                    ColumnChanges.changeDefault(drop.column().text(), null, table, session);
+            case AlterAction.SetNotNull set ->
+                    ColumnChanges.setNotNull(set.column().text(), table, session);
+            case AlterAction.DropNotNull drop ->
+                    ColumnChanges.dropNotNull(drop.column().text(), table, session);
+            case AlterAction.RenameColumn rename -> ColumnChanges.rename(rename, table, session);
+            case AlterAction.RenameTo _, AlterAction.SetSchema _ ->
+                    throw Check.unreachable("a renaming is none of a table alone");
+
+            case AlterAction.SplitAt split -> regions.split(table, split.keys(), session);
+            case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
+            case AlterAction.Scatter _ -> regions.scatter(table, session);
+            case AlterAction.TransferLeader transfer ->
+                    regions.transfer(table, transfer.key(), (int) transfer.node(), session);
+            case AlterAction.SetStorage set -> StorageHints.accept(set.options(), null, session);
+            case AlterAction.ResetStorage reset ->
+                    StorageHints.accept(reset.options(), null, session);
+            case AlterAction.SetTablespace set ->
+                    StorageHints.accept(List.of(), set.tablespace(), session);
+            case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
+            case AlterAction.ColumnHint hint ->
+                    session.notice("01000", "\"" + hint.hint() + "\" has no effect");
+            case AlterAction.OwnerTo change ->
+                    grants.changeOwner(table.oid(), change.owner(), session);
+            case AlterAction.AlterType _ ->
+                    types.apply(
+                            step.stream().map(AlterAction.AlterType.class::cast).toList(),
+                            table,
+                            session);
+            case AlterAction.DropExpression drop ->
+                    IdentityChanges.dropExpression(drop, table, session);
+            case AlterAction.AddIdentity add ->
+                    IdentityChanges.add(
+                            add, builder(session.changes(), table, session), table, session);
+            case AlterAction.SetIdentity set -> IdentityChanges.set(set, table, session);
+            case AlterAction.DropIdentity drop -> IdentityChanges.drop(drop, table, session);
+            case AlterAction.ValidateConstraint _,
+                    AlterAction.AttachPartition _,
+                    AlterAction.DetachPartition _,
+                    AlterAction.AttachIndex _,
+                    AlterAction.Unsupported _ ->
+                    throw DdlErrors.unsupported("this form of ALTER TABLE", action.position());
+        }
+    }
+
+    private void addColumn(AlterAction.AddColumn add, TableDescriptor found, DdlSession session) {
+        String name = add.column().name().text();
+        if (found.column(name) != null) {
+            String message =
+                    "column \"" + name + "\" of relation \"" + found.name() + "\" already exists";
+            if (add.ifNotExists()) {
+                session.notice("42701", message + ", skipping");
+                return;
+            }
+            throw new QuorateException(ErrorCode.DUPLICATE_COLUMN, message)
+                    .withPosition(add.column().position());
+        }
+        SchemaTransaction changes = session.changes();
+        List<TableDescriptor> concerned = Relations.referencedTables(add, session);
+        concerned.add(found);
+        changes.takeOver(concerned);
+        TableDescriptor table = current(changes, found);
+
+        TableBuilder builder = builder(changes, table, session);
+        builder.column(add.column());
+        builder.sequences().forEach(changes::put);
+        ColumnDescriptor column = builder.columns().getFirst();
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+        columns.add(table.visibleColumns().size(), column);
+        column =
+                StoredExpressions.bound(
+                        column, table.withColumns(columns, builder.nextColumnId()), session);
+        columns.set(table.visibleColumns().size(), column);
+        TableDescriptor changed = table.withColumns(columns, builder.nextColumnId());
+        fill(column, table, changed, session);
+        constraints.addChecks(builder, changed, session);
+        for (TableBuilder.Key key : builder.keys()) {
+            constraints.addKey(builder, key, current(changes, found), session);
+        }
+        addReferences(add, builder, current(changes, found), session);
+    }
+
+    /// Gives the rows that are there their value of a new column: noted once where it is the same for all,
+    /// otherwise written into each.
+    private void fill(
+            ColumnDescriptor column,
+            TableDescriptor before,
+            TableDescriptor after,
+            DdlSession session) {
+        // A new snapshot: an earlier step may have written the rows in transactions of their own.
+        session.changes().transaction().beginStatement();
+        @Nullable Object[] first = firstRow(before, session.changes().transaction());
+        if (first == null) {
+            session.changes().put(after);
+            return;
+        }
+        if (column.isGenerated() || column.domain() != 0 || session.isVolatile(column)) {
+            rewrites.rewrite(before, after, Map.of(), session);
+            return;
+        }
+        int position = after.positionOf(column.id());
+        Object value = session.conversion(before, after, Map.of()).apply(first)[position];
+        List<ColumnDescriptor> columns = new ArrayList<>(after.columns());
+        columns.set(position, column.withMissing(encoded(column, value)));
+        session.changes().put(after.withColumns(columns, after.nextColumnId()));
+    }
+
+    private static void addReferences(
+            AlterAction.AddColumn add,
+            TableBuilder builder,
+            TableDescriptor table,
+            DdlSession session) {
+        for (Constraint constraint : add.column().constraints()) {
+            if (constraint instanceof Constraint.ForeignKey key) {
+                ConstraintChanges.addReference(key, builder, table, session);
+            }
+        }
+    }
+
+    private static @Nullable ByteSlice encoded(ColumnDescriptor column, @Nullable Object value) {
+        if (value == null) {
+            return null;
+        }
+        ByteWriter out = new ByteWriter(16);
+        ValueEncoding.encode(column.type(), value, out);
+        return out.toSlice();
+    }
+
+    private static @Nullable Object @Nullable [] firstRow(
+            TableDescriptor table, Transaction transaction) {
+        try (Transaction.RowCursor cursor =
+                transaction.scan(Keys.ofIndex(table, table.primary()), false, 1)) {
+            KeyValue row = cursor.next();
+            return row == null ? null : new TableRows(table).decode(row.key(), row.value());
+        }
+    }
+
+    private static void dropColumn(
+            AlterAction.DropColumn drop, TableDescriptor found, DdlSession session) {
+        String name = drop.column().text();
+        if (found.column(name) == null) {
+            String message =
+                    "column \"" + name + "\" of relation \"" + found.name() + "\" does not exist";
+            if (drop.ifExists()) {
+                session.notice("00000", message + ", skipping");
+                return;
+            }
+            throw new QuorateException(ErrorCode.UNDEFINED_COLUMN, message);
+        }
+        dropColumn(name, drop.cascade(), found, session);
+    }
+
+    /// Drops a column with all that needs it.
+    public static void dropColumn(String name, TableDescriptor found, DdlSession session) {
+        dropColumn(name, true, found, session);
+    }
+
+    private static void dropColumn(
+            String name, boolean cascade, TableDescriptor found, DdlSession session) {
+        PartitionChanges.refuseChange(found, name, "drop column");
+        SchemaTransaction changes = session.changes();
+        Dependents dependents = dependentsOf(found, name, changes.known(), session);
+        dependents.judge("column " + name + " of table " + session.shown(found), cascade);
+        List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
+        changed.add(found);
+        changes.takeOver(changed);
+        dependents.drop(changes);
+        TableDescriptor table = current(changes, found);
+        ColumnDescriptor column = IndexChanges.columnOf(table, name);
+        if (table.primary().isAbout(column.id())) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "dropping column \"" + name + "\" of the primary key is not supported yet");
+        }
+        List<CheckDescriptor> checks = new ArrayList<>();
+        for (CheckDescriptor check : table.checks()) {
+            if (!StoredExpressions.namesColumn(check.expressionSql(), name)
+                    && generatedFrom(name, table).stream()
+                            .noneMatch(each ->
+                                    !each.isHidden()
+                                            && StoredExpressions.namesColumn(
+                                                    check.expressionSql(), each.name()))) {
+                checks.add(check);
+            }
+        }
+        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+        keys.removeIf(key -> key.columnIds().contains(column.id()));
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+        Set<Integer> gone = new TreeSet<>(Set.of(column.id()));
+        for (ColumnDescriptor each : generatedFrom(name, table)) {
+            gone.add(each.id());
+            if (!each.isHidden()) {
+                generatedFrom(each.name(), table).forEach(hidden -> gone.add(hidden.id()));
+            }
+        }
+        columns.removeIf(each -> gone.contains(each.id()));
+        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
+        secondary.removeIf(index -> gone.stream().anyMatch(index::isAbout));
+        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+                changes.remove(sequence);
+            }
+        }
+        changes.put(
+                table.withColumns(columns, table.nextColumnId())
+                        .withSecondary(secondary)
+                        .withChecks(checks)
+                        .withForeignKeys(keys)
+                        .withoutUnusedColumns());
+    }
+
+    /// The columns that are computed from another, hidden ones included.
+    private static List<ColumnDescriptor> generatedFrom(String name, TableDescriptor table) {
+        List<ColumnDescriptor> found = new ArrayList<>();
+        for (ColumnDescriptor column : table.columns()) {
+            String sql = column.defaultSql();
+            if (column.isGenerated() && sql != null && StoredExpressions.namesColumn(sql, name)) {
+                found.add(column);
+            }
+        }
+        return found;
+    }
+
+    /// What else a column of that name takes with it: foreign keys that refer to it, and views.
+    private static Dependents dependentsOf(
+            TableDescriptor table, String name, Schema schema, DdlSession session) {
+        int columnId = IndexChanges.columnOf(table, name).id();
+        String on = "column " + name + " of table " + session.shown(table);
+        Dependents dependents = new Dependents(session);
+        dependents.going(table, name);
+        for (ColumnDescriptor column : generatedFrom(name, table)) {
+            if (!column.isHidden()) {
+                String generated = "column " + column.name() + " of table " + session.shown(table);
+                dependents.add(generated, on);
+                dependents.addUsers(table.oid(), column.id(), generated);
+            }
+        }
+        for (Schema.Reference reference : schema.referencesTo(table)) {
+            IndexDescriptor index = table.index(reference.key().referencedIndex());
+            if (reference.key().referencedColumnIds().contains(columnId)) {
+                dependents.add(reference, on);
+            } else if (index != null && index.isAbout(columnId)) {
+                dependents.add(reference, "index " + index.name());
+            }
+        }
+        dependents.addUsers(table.oid(), columnId, on);
+        dependents.addUsersOfSequences(table, columnId);
+        return dependents;
+    }
+
+    private TableBuilder builder(
+            SchemaTransaction changes, TableDescriptor table, DdlSession session) {
+        return new TableBuilder(
+                session,
+                meta,
+                changes.known(),
+                table.schema(),
+                table.name(),
+                table.oid(),
+                table.nextColumnId());
+    }
+
+    public static TableDescriptor current(SchemaTransaction changes, TableDescriptor found) {
+        TableDescriptor table = changes.open().table(found.oid());
+        if (table == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE, "relation \"" + found.name() + "\" does not exist");
+        }
+        return table;
+    }
+}

@@ -1,0 +1,279 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.TypeResolver;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.schema.ViewDependencies;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.AlterAction.AlterType;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// ALTER TABLE … ALTER COLUMN … TYPE, all of one statement at once: their expressions see the row as it
+/// was. What stands on the columns (indexes, CHECKs, foreign keys) is judged anew by the new types.
+final class TypeChanges {
+    private final TableRewrites rewrites;
+
+    TypeChanges(TableRewrites rewrites) {
+        this.rewrites = rewrites;
+    }
+
+    void apply(List<AlterType> actions, TableDescriptor found, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        for (AlterType action : actions) {
+            refuse(action, columnOf(found, action), found, session);
+            PartitionChanges.refuseChange(found, action.column().text(), "alter column");
+        }
+        changes.takeOver(concerned(actions, found, session));
+        TableDescriptor before = TableChanges.current(changes, found);
+        List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
+        Map<Integer, Expression> using = new LinkedHashMap<>();
+        for (AlterType action : actions) {
+            ColumnDescriptor old = columnOf(before, action);
+            // Again under the schema lock: a view may have been created meanwhile.
+            refuse(action, old, before, session);
+            ColumnDescriptor changed = retyped(old, action, before, session);
+            columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
+            if (action.using() != null) {
+                using.put(changed.id(), action.using());
+            }
+        }
+        TableDescriptor after =
+                withIndexedTypes(
+                        RetypedExpressions.fit(
+                                before.withColumns(columns, before.nextColumnId()), session),
+                        session);
+        // Judges the casts and the CHECKs, also where no row is to be written.
+        session.conversion(before, after, using);
+        for (AlterType action : actions) {
+            ColumnDescriptor old = columnOf(before, action);
+            if (old.defaultSql() != null && !old.isGenerated() && old.identity() == Identity.NONE) {
+                session.checkDefault(old, columnOf(after, action));
+            }
+        }
+        checkReferences(after, changes.open());
+        if (using.isEmpty() && keepsRows(before, after)) {
+            changes.put(after);
+            return;
+        }
+        rewrites.rewrite(before, after, using, session);
+        validateReferences(actions, after, session);
+    }
+
+    private static ColumnDescriptor columnOf(TableDescriptor table, AlterType action) {
+        return ColumnChanges.columnOf(table, action.column().text());
+    }
+
+    private static void refuse(
+            AlterType action, ColumnDescriptor column, TableDescriptor table, DdlSession session) {
+        if (action.collation() != null) {
+            DdlErrors.refuseCollation(action.collation());
+        }
+        if (column.isGenerated() && action.using() != null) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_COLUMN_DEFINITION,
+                            "cannot specify USING when altering type of generated column")
+                    .withDetail("Column \"" + column.name() + "\" is a generated column.");
+        }
+        for (ColumnDescriptor other : table.visibleColumns()) {
+            String sql = other.defaultSql();
+            if (other.isGenerated()
+                    && sql != null
+                    && StoredExpressions.namesColumn(sql, column.name())) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "cannot alter type of a column used by a generated column")
+                        .withDetail(
+                                "Column \""
+                                        + column.name()
+                                        + "\" is used by generated column \""
+                                        + other.name()
+                                        + "\".");
+            }
+        }
+        Schema schema = session.changes().known();
+        for (Derived view : ViewDependencies.readersOf(table.oid(), column.id(), schema)) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot alter type of a column used by a view or rule")
+                    .withDetail(
+                            "rule _RETURN on "
+                                    + session.described(view.relation())
+                                    + " depends on column \""
+                                    + column.name()
+                                    + "\"");
+        }
+    }
+
+    /// The table and those that a changed column connects it with.
+    private static List<TableDescriptor> concerned(
+            List<AlterType> actions, TableDescriptor table, DdlSession session) {
+        Schema schema = session.changes().known();
+        List<TableDescriptor> concerned = new ArrayList<>(List.of(table));
+        for (AlterType action : actions) {
+            int columnId = columnOf(table, action).id();
+            for (ForeignKeyDescriptor key : table.foreignKeys()) {
+                TableDescriptor referenced = schema.table(key.referencedTable());
+                if (key.columnIds().contains(columnId) && referenced != null) {
+                    concerned.add(referenced);
+                }
+            }
+            for (Schema.Reference reference : schema.referencesTo(table)) {
+                if (reference.key().referencedColumnIds().contains(columnId)) {
+                    concerned.add(reference.table());
+                }
+            }
+        }
+        return concerned;
+    }
+
+    private static ColumnDescriptor retyped(
+            ColumnDescriptor old, AlterType action, TableDescriptor table, DdlSession session) {
+        Schema schema = session.changes().open();
+        SqlType type = TypeResolver.resolve(action.type(), schema, session.searchPath());
+        TypeDescriptor made = TypeResolver.made(action.type(), schema, session.searchPath());
+        long domain = made instanceof TypeDescriptor.DomainType ? made.oid() : 0;
+        ColumnDescriptor changed =
+                old.withType(type)
+                        .withDomain(domain)
+                        .withDimensions(action.type().arrayBounds().size());
+        if (old.identity() != Identity.NONE) {
+            changeSequence(old, type, table, session.changes());
+        }
+        return changed;
+    }
+
+    /// The sequence of an identity column has its type.
+    private static void changeSequence(
+            ColumnDescriptor column,
+            SqlType type,
+            TableDescriptor table,
+            SchemaTransaction changes) {
+        TypeKind kind = type.kind();
+        if (kind != TypeKind.INT2 && kind != TypeKind.INT4 && kind != TypeKind.INT8) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "identity column type must be smallint, integer, or bigint");
+        }
+        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+                changes.put(SequenceBuilder.retyped(sequence, type));
+            }
+        }
+    }
+
+    /// With the types of what indexes hold as they follow from the columns now.
+    private static TableDescriptor withIndexedTypes(TableDescriptor table, DdlSession session) {
+        List<ColumnDescriptor> columns = new ArrayList<>();
+        for (ColumnDescriptor column : table.columns()) {
+            String sql = column.defaultSql();
+            if (!column.isHidden() || sql == null) {
+                columns.add(column);
+                continue;
+            }
+            boolean isPredicate =
+                    table.secondary().stream().anyMatch(each -> each.predicateId() == column.id());
+            Expression indexed = Parser.parseExpression(sql);
+            columns.add(column.withType(session.typeOfIndexed(indexed, isPredicate, table)));
+        }
+        TableDescriptor typed = table.withColumns(columns, table.nextColumnId());
+        for (IndexDescriptor index : typed.indexes()) {
+            for (int position : typed.positionsOf(index)) {
+                TableBuilder.requireIndexable(columns.get(position));
+            }
+        }
+        return typed;
+    }
+
+    private static void checkReferences(TableDescriptor after, Schema schema) {
+        for (ForeignKeyDescriptor key : after.foreignKeys()) {
+            boolean isOwn = key.referencedTable() == after.oid();
+            TableDescriptor referenced = isOwn ? after : schema.table(key.referencedTable());
+            if (referenced != null) {
+                ForeignKeys.checkTypes(key, after, referenced);
+            }
+        }
+        for (Schema.Reference reference : schema.referencesTo(after)) {
+            if (reference.table().oid() != after.oid()) {
+                ForeignKeys.checkTypes(reference.key(), reference.table(), after);
+            }
+        }
+    }
+
+    /// Whether the stored rows and index entries mean the same by the new types.
+    private static boolean keepsRows(TableDescriptor before, TableDescriptor after) {
+        for (ColumnDescriptor column : after.columns()) {
+            ColumnDescriptor old = before.columns().get(before.positionOf(column.id()));
+            boolean isIndexed =
+                    after.indexes().stream()
+                            .anyMatch(index -> index.columnIds().contains(column.id()));
+            if (column.isHidden() && !Objects.equals(old.defaultSql(), column.defaultSql())) {
+                return false;
+            }
+            boolean same =
+                    old.type().equals(column.type())
+                            || isWiderText(old.type(), column.type())
+                            || (!isIndexed && isWiderInteger(old.type(), column.type()));
+            if (!same || (column.domain() != 0 && column.domain() != old.domain())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isWiderInteger(SqlType from, SqlType to) {
+        return switch (from.kind()) {
+            case INT2 -> to.kind() == TypeKind.INT4 || to.kind() == TypeKind.INT8;
+            case INT4 -> to.kind() == TypeKind.INT8;
+            default -> false;
+        };
+    }
+
+    private static boolean isWiderText(SqlType from, SqlType to) {
+        boolean isString = from.kind() == TypeKind.VARCHAR || from.kind() == TypeKind.TEXT;
+        return isString
+                && (to.kind() == TypeKind.TEXT
+                        || (to.kind() == TypeKind.VARCHAR
+                                && (to.typmod() == -1
+                                        || (from.typmod() != -1 && from.typmod() <= to.typmod()))));
+    }
+
+    /// New values must still refer to something, and be there for those that refer to them.
+    private static void validateReferences(
+            List<AlterType> actions, TableDescriptor after, DdlSession session) {
+        Schema schema = session.changes().open();
+        List<Integer> changed = new ArrayList<>();
+        actions.forEach(action -> changed.add(columnOf(after, action).id()));
+        for (ForeignKeyDescriptor key : after.foreignKeys()) {
+            TableDescriptor referenced = schema.table(key.referencedTable());
+            if (referenced != null && key.columnIds().stream().anyMatch(changed::contains)) {
+                ForeignKeys.validate(key, after, referenced, session);
+            }
+        }
+        for (Schema.Reference reference : schema.referencesTo(after)) {
+            if (reference.key().referencedColumnIds().stream().anyMatch(changed::contains)) {
+                ForeignKeys.validate(reference.key(), reference.table(), after, session);
+            }
+        }
+    }
+}

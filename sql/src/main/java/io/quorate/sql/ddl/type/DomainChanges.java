@@ -1,0 +1,193 @@
+package io.quorate.sql.ddl.type;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectStatement.AlterDomain;
+import io.quorate.sql.parse.ast.ObjectStatement.DomainAction;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// ALTER DOMAIN. What a domain newly asks for must be true of the columns that are of it.
+public final class DomainChanges {
+    private final ClusterMeta meta;
+
+    public DomainChanges(ClusterMeta meta) {
+        this.meta = meta;
+    }
+
+    public void apply(AlterDomain alter, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        DomainType found = domain(alter.name(), changes.known(), session);
+        changes.takeOver(usersOf(found, changes.known()));
+        DomainType domain = domain(alter.name(), changes.open(), session);
+        changes.put(
+                switch (alter.action()) {
+                    case DomainAction.SetDefault set ->
+                            domain.withDefault(
+                                    session.definitions()
+                                            .defaultValue(
+                                                    set.value(), domain.name(), domain.type()));
+                    case DomainAction.DropDefault _ -> domain.withDefault(null);
+                    case DomainAction.SetNotNull _ -> {
+                        refuse(
+                                domain,
+                                column -> Identifiers.quote(column.name()) + " IS NULL",
+                                ErrorCode.NOT_NULL_VIOLATION,
+                                "contains null values",
+                                session);
+                        yield domain.withNotNull(true);
+                    }
+                    case DomainAction.DropNotNull _ -> domain.withNotNull(false);
+                    case DomainAction.AddConstraint add ->
+                            withConstraint(domain, add.constraint(), session);
+                    case DomainAction.DropConstraint drop -> without(domain, drop, session);
+                    case DomainAction.ValidateConstraint validate -> {
+                        if (!hasCheck(domain, validate.name())) {
+                            throw missing(domain, validate.name());
+                        }
+                        yield domain;
+                    }
+                });
+    }
+
+    private static DomainType domain(QualifiedName name, Schema schema, DdlSession session) {
+        TypeDescriptor type = UserTypes.find(name, schema, session);
+        if (type == null) {
+            throw UserTypes.missing(name);
+        }
+        if (!(type instanceof DomainType domain)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a domain");
+        }
+        return domain;
+    }
+
+    private static List<TableDescriptor> usersOf(DomainType domain, Schema schema) {
+        return schema.tables().stream()
+                .filter(table ->
+                        table.columns().stream()
+                                .anyMatch(column -> column.domain() == domain.oid()))
+                .toList();
+    }
+
+    /// Throws where a column of the domain has a value that satisfies a condition.
+    ///
+    /// @param condition over the column's table
+    /// @param what the message says of the column
+    private static void refuse(
+            DomainType domain,
+            Function<ColumnDescriptor, String> condition,
+            ErrorCode code,
+            String what,
+            DdlSession session) {
+        for (TableDescriptor table : usersOf(domain, session.changes().open())) {
+            for (ColumnDescriptor column : table.columns()) {
+                boolean breaks =
+                        column.domain() == domain.oid()
+                                && session.firstRow(
+                                                "SELECT 1 FROM "
+                                                        + Identifiers.quote(
+                                                                List.of(
+                                                                        table.schema(),
+                                                                        table.name()))
+                                                        + " WHERE "
+                                                        + condition.apply(column)
+                                                        + " LIMIT 1")
+                                        != null;
+                if (breaks) {
+                    throw new QuorateException(
+                                    code,
+                                    "column \""
+                                            + column.name()
+                                            + "\" of table \""
+                                            + table.name()
+                                            + "\" "
+                                            + what)
+                            .withObject(
+                                    ErrorObject.ofColumn(
+                                            table.schema(), table.name(), column.name()));
+                }
+            }
+        }
+    }
+
+    private DomainType withConstraint(
+            DomainType domain, Constraint constraint, DdlSession session) {
+        if (!(constraint instanceof Constraint.Check check)) {
+            throw DdlErrors.unsupported("this constraint on a domain", constraint.position());
+        }
+        if (check.name() != null && hasCheck(domain, check.name())) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT,
+                    "constraint \""
+                            + check.name().text()
+                            + "\" for domain \""
+                            + domain.name()
+                            + "\" already exists");
+        }
+        String sql = session.definitions().domainCheck(check.condition(), domain.type());
+        refuse(
+                domain,
+                column ->
+                        "NOT ("
+                                + StoredExpressions.withColumnRenamed(sql, "value", column.name())
+                                + ")",
+                ErrorCode.CHECK_VIOLATION,
+                "contains values that violate the new constraint",
+                session);
+        List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
+        checks.add(
+                new CheckDescriptor(
+                        meta.allocateIds(1),
+                        UserTypes.checkName(check.name(), domain.name(), checks),
+                        sql));
+        return domain.withChecks(checks);
+    }
+
+    private static DomainType without(
+            DomainType domain, DomainAction.DropConstraint drop, DdlSession session) {
+        if (!hasCheck(domain, drop.name())) {
+            QuorateException missing = missing(domain, drop.name());
+            if (!drop.ifExists()) {
+                throw missing;
+            }
+            session.notice("00000", missing.message() + ", skipping");
+            return domain;
+        }
+        List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
+        checks.removeIf(check -> check.name().equals(drop.name().text()));
+        return domain.withChecks(checks);
+    }
+
+    private static boolean hasCheck(DomainType domain, Name name) {
+        return domain.checks().stream().anyMatch(check -> check.name().equals(name.text()));
+    }
+
+    private static QuorateException missing(DomainType domain, Name name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_OBJECT,
+                "constraint \""
+                        + name.text()
+                        + "\" of domain \""
+                        + domain.name()
+                        + "\" does not exist");
+    }
+}

@@ -1,0 +1,290 @@
+package io.quorate.sql.ddl.type;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.CompositeType;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.TypeResolver;
+import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.ViewDependencies;
+import io.quorate.sql.ddl.table.Dependents;
+import io.quorate.sql.ddl.table.ExpressionUse;
+import io.quorate.sql.ddl.table.TableChanges;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectStatement.AlterComposite;
+import io.quorate.sql.parse.ast.ObjectStatement.AttributeAction;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// ALTER TYPE where the type itself changes. Columns tell their whole type, so that those of a changed one
+/// change with it; the rows stay as they are.
+public final class TypeAlterations {
+    private static final int FIRST_USER_OID = 16_384;
+
+    private TypeAlterations() {}
+
+    /// RENAME TO and SET SCHEMA, of domains too.
+    ///
+    /// @param toSchema null for its own
+    public static void move(
+            QualifiedName name, @Nullable String toSchema, String toName, DdlSession session) {
+        Schema known = session.changes().known();
+        TypeDescriptor type = find(name, known, session);
+        String schema = toSchema == null ? type.schema() : toSchema;
+        DdlErrors.requireSchema(schema, known, name.position());
+        if (schema.equals(toSchema) && schema.equals(type.schema())) {
+            return;
+        }
+        UserTypes.free(new QualifiedName(List.of(schema, toName), name.position()), schema, known);
+        replace(type.withName(schema, toName), session);
+    }
+
+    private static TypeDescriptor find(QualifiedName name, Schema schema, DdlSession session) {
+        TypeDescriptor type = UserTypes.find(name, schema, session);
+        if (type == null) {
+            throw UserTypes.missing(name);
+        }
+        return type;
+    }
+
+    public static void alter(AlterComposite alter, DdlSession session) {
+        TypeDescriptor found = find(alter.name(), session.changes().known(), session);
+        if (!(found instanceof CompositeType type)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    "\"" + alter.name().last() + "\" is not a composite type");
+        }
+        CompositeType changed = type;
+        for (AttributeAction action : alter.actions()) {
+            changed = altered(changed, action, session);
+        }
+        if (changed != type) {
+            replace(changed, session);
+        }
+    }
+
+    private static CompositeType altered(
+            CompositeType type, AttributeAction action, DdlSession session) {
+        List<SqlType.Field> fields = new ArrayList<>(type.fields());
+        int next = type.nextNumber();
+        switch (action) {
+            case AttributeAction.Add add -> {
+                refuseTaken(type, add.attribute().name());
+                SqlType added =
+                        TypeResolver.resolve(
+                                add.attribute().type(),
+                                session.changes().known(),
+                                session.searchPath());
+                fields.add(new SqlType.Field(next++, add.attribute().name().text(), added));
+            }
+            case AttributeAction.Drop drop -> {
+                int index = indexOf(type, drop.attribute());
+                if (index < 0 && drop.ifExists()) {
+                    session.notice("00000", missing(type, drop.attribute()) + ", skipping");
+                    return type;
+                }
+                SqlType.Field field = fields.remove(require(index, type, drop.attribute()));
+                String described =
+                        "column "
+                                + field.name()
+                                + " of composite type "
+                                + session.shown(type.schema(), type.name());
+                Dependents dependents = new Dependents(session);
+                dependents.addUsers(type.oid(), field.number(), described);
+                dependents.judge(described, drop.cascade());
+                session.changes().takeOver(dependents.tables());
+                dependents.drop(session.changes());
+            }
+            case AttributeAction.AlterType alter -> {
+                int index = require(indexOf(type, alter.attribute()), type, alter.attribute());
+                refuseUsed(type, session);
+                SqlType other =
+                        TypeResolver.resolve(
+                                alter.type(), session.changes().known(), session.searchPath());
+                fields.set(index, new SqlType.Field(next++, alter.attribute().text(), other));
+            }
+            case AttributeAction.Rename rename -> {
+                int index = indexOf(type, rename.from());
+                if (index < 0) {
+                    throw new QuorateException(
+                            ErrorCode.UNDEFINED_COLUMN,
+                            "column \"" + rename.from().text() + "\" does not exist");
+                }
+                refuseTaken(type, rename.to());
+                SqlType.Field old = fields.get(index);
+                fields.set(index, new SqlType.Field(old.number(), rename.to().text(), old.type()));
+            }
+        }
+        if (fields.isEmpty()) {
+            throw DdlErrors.unsupported("a type without attributes", 0);
+        }
+        return type.withFields(fields, next);
+    }
+
+    private static int indexOf(CompositeType type, Name attribute) {
+        for (int i = 0; i < type.fields().size(); i++) {
+            if (type.fields().get(i).name().equals(attribute.text())) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static int require(int index, CompositeType type, Name attribute) {
+        if (index < 0) {
+            throw new QuorateException(ErrorCode.UNDEFINED_COLUMN, missing(type, attribute));
+        }
+        return index;
+    }
+
+    private static String missing(CompositeType type, Name attribute) {
+        return "column \""
+                + attribute.text()
+                + "\" of relation \""
+                + type.name()
+                + "\" does not exist";
+    }
+
+    private static void refuseTaken(CompositeType type, Name attribute) {
+        if (indexOf(type, attribute) >= 0) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_COLUMN,
+                    "column \""
+                            + attribute.text()
+                            + "\" of relation \""
+                            + type.name()
+                            + "\" already exists");
+        }
+    }
+
+    /// Values that are there are not converted.
+    private static void refuseUsed(TypeDescriptor type, DdlSession session) {
+        refuseStored(type, session);
+        Schema schema = session.changes().known();
+        Dependencies.Target target = new Dependencies.Target(type.oid(), 0);
+        if (!ViewDependencies.readersOf(type.oid(), 0, schema).isEmpty()
+                || ExpressionUse.all(schema, session).stream()
+                        .anyMatch(use -> use.targets().contains(target))) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cannot alter type \""
+                            + type.name()
+                            + "\" because a view or stored expression uses it");
+        }
+    }
+
+    private static void refuseStored(TypeDescriptor type, DdlSession session) {
+        for (TableDescriptor table : session.changes().known().tables()) {
+            for (ColumnDescriptor column : table.columns()) {
+                if (!substituted(column.type(), type.type(), SqlType.RECORD)
+                        .equals(column.type())) {
+                    throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot alter type \""
+                                    + type.name()
+                                    + "\" because column \""
+                                    + table.name()
+                                    + "."
+                                    + column.name()
+                                    + "\" uses it");
+                }
+            }
+        }
+    }
+
+    /// Puts a type, and everything that is of it, in the place of the one with the same oid.
+    private static void replace(TypeDescriptor changed, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        SqlType type = changed.type();
+        List<TableDescriptor> users = new ArrayList<>();
+        for (TableDescriptor table : changes.known().tables()) {
+            boolean uses =
+                    table.columns().stream()
+                            .anyMatch(column ->
+                                    column.domain() == changed.oid()
+                                            || !substituted(column.type(), type, type)
+                                                    .equals(column.type()));
+            if (uses) {
+                users.add(table);
+            }
+        }
+        changes.takeOver(users);
+        if (changed instanceof TypeDescriptor.DomainType) {
+            changes.put(changed);
+            return;
+        }
+        for (TableDescriptor user : users) {
+            TableDescriptor table = TableChanges.current(changes, user);
+            List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+            columns.replaceAll(column -> column.withType(substituted(column.type(), type, type)));
+            changes.put(table.withColumns(columns, table.nextColumnId()));
+        }
+        for (ViewDescriptor view : List.copyOf(changes.open().views())) {
+            List<ViewColumn> columns = new ArrayList<>(view.columns());
+            columns.replaceAll(column ->
+                    new ViewColumn(
+                            column.name(),
+                            substituted(column.type(), type, type),
+                            column.updatable()));
+            if (!columns.equals(view.columns())) {
+                changes.put(view.withColumns(columns));
+            }
+        }
+        for (TypeDescriptor other : List.copyOf(changes.open().types())) {
+            if (other instanceof TypeDescriptor.DomainType domain
+                    && !substituted(domain.type(), type, type).equals(domain.type())) {
+                changes.put(domain.withBase(substituted(domain.type(), type, type)));
+            }
+            if (other instanceof CompositeType composite && other.oid() != changed.oid()) {
+                List<SqlType.Field> fields = fieldsWith(composite.fields(), type, type);
+                if (!fields.equals(composite.fields())) {
+                    changes.put(composite.withFields(fields, composite.nextNumber()));
+                }
+            }
+        }
+        changes.put(changed);
+    }
+
+    /// A type with another one in the place of `part`, be it the type itself, its elements or a field's.
+    private static SqlType substituted(SqlType type, SqlType part, SqlType replacement) {
+        if (type.sameTypeAs(part)) {
+            return replacement.withTypmod(type.typmod());
+        }
+        SqlType element = type.element();
+        if (element != null && element.oid() >= FIRST_USER_OID) {
+            SqlType changed = substituted(element, part, replacement);
+            SqlType array = changed.equals(element) ? null : SqlType.arrayOf(changed);
+            return array == null ? type : array;
+        }
+        return type.fields().isEmpty()
+                ? type
+                : SqlType.compositeOf(
+                        type.oid(),
+                        type.name(),
+                        type.arrayOid(),
+                        fieldsWith(type.fields(), part, replacement));
+    }
+
+    private static List<SqlType.Field> fieldsWith(
+            List<SqlType.Field> fields, SqlType part, SqlType replacement) {
+        return fields.stream()
+                .map(field ->
+                        new SqlType.Field(
+                                field.number(),
+                                field.name(),
+                                substituted(field.type(), part, replacement)))
+                .toList();
+    }
+}

@@ -1,0 +1,5 @@
+/// Operators that group equal rows: aggregation, DISTINCT and set operations.
+@NullMarked
+package io.quorate.sql.exec.aggregate;
+
+import org.jspecify.annotations.NullMarked;

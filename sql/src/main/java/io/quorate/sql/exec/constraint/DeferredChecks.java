@@ -1,0 +1,167 @@
+package io.quorate.sql.exec.constraint;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.sql.catalog.Deferral;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction's pending checks of deferred constraints, and which constraints are deferred. The checks run
+/// at commit or at SET CONSTRAINTS … IMMEDIATE, against the rows as they are then. For one thread.
+public final class DeferredChecks {
+    /// Marks share a prefix of this list, so checks are removed by replacing it.
+    private List<ConstraintChecks.Pending> pending = new ArrayList<>();
+
+    /// The keys of the referring rows among the first `indexed` pending checks.
+    private final Set<ByteSlice> referringKeys = new TreeSet<>();
+
+    private int indexed;
+
+    /// Kept until the transaction ends or rolls back, since savepoints keep checks that are done.
+    private final Reservation memory;
+
+    private @Nullable Boolean allDeferred;
+    private Map<Long, Boolean> deferred = Map.of();
+
+    /// The pending checks and constraint modes at a savepoint.
+    public static final class Mark {
+        private final List<ConstraintChecks.Pending> pending;
+        private final int count;
+        private final long bytes;
+        private final @Nullable Boolean allDeferred;
+        private final Map<Long, Boolean> deferred;
+
+        private Mark(DeferredChecks of) {
+            pending = of.pending;
+            count = pending.size();
+            bytes = of.memory.bytes();
+            allDeferred = of.allDeferred;
+            deferred = of.deferred;
+        }
+    }
+
+    public DeferredChecks(MemoryAccount account) {
+        memory = account.open("the queue of deferred constraint checks");
+    }
+
+    public Mark mark() {
+        return new Mark(this);
+    }
+
+    public void rollbackTo(Mark mark) {
+        mark.pending.subList(mark.count, mark.pending.size()).clear();
+        replace(mark.pending);
+        memory.resize(mark.bytes);
+        allDeferred = mark.allDeferred;
+        deferred = mark.deferred;
+    }
+
+    private void replace(List<ConstraintChecks.Pending> checks) {
+        pending = checks;
+        referringKeys.clear();
+        indexed = 0;
+    }
+
+    /// Whether a foreign key check is pending for the row with this key.
+    boolean hasReferringRow(ByteSlice rowKey) {
+        for (; indexed < pending.size(); indexed++) {
+            if (pending.get(indexed) instanceof ConstraintChecks.Referring row) {
+                referringKeys.add(row.rowKey());
+            }
+        }
+        return referringKeys.contains(rowKey);
+    }
+
+    /// The transaction is over.
+    public void clear() {
+        memory.release();
+        replace(new ArrayList<>());
+        allDeferred = null;
+        deferred = Map.of();
+    }
+
+    public boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
+    /// Whether checks are pending for rows of a table.
+    public boolean concerns(long tableOid) {
+        return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid);
+    }
+
+    /// SET CONSTRAINTS ALL.
+    public void setAll(boolean isDeferred) {
+        allDeferred = isDeferred;
+        deferred = Map.of();
+    }
+
+    /// SET CONSTRAINTS.
+    ///
+    /// @param constraints their oids
+    public void set(Collection<Long> constraints, boolean isDeferred) {
+        Map<Long, Boolean> said = new TreeMap<>(deferred);
+        constraints.forEach(oid -> said.put(oid, isDeferred));
+        deferred = said;
+    }
+
+    public boolean isDeferred(ConstraintChecks.Pending check) {
+        Deferral deferral = check.deferral();
+        Boolean said = deferred.getOrDefault(check.constraintOid(), allDeferred);
+        return deferral.isDeferrable()
+                && (said == null ? deferral == Deferral.INITIALLY_DEFERRED : said);
+    }
+
+    /// Takes over the statement's checks that are deferred.
+    public void takeFrom(ConstraintChecks statement) {
+        takeFrom(statement.gone());
+        takeFrom(statement.referring());
+        takeFrom(statement.distinct());
+    }
+
+    private void takeFrom(Collection<? extends ConstraintChecks.Pending> checks) {
+        for (ConstraintChecks.Pending check : checks) {
+            if (isDeferred(check)) {
+                memory.grow(ConstraintChecks.bytesOf(check));
+            }
+        }
+        checks.removeIf(check -> isDeferred(check) && pending.add(check));
+        if (pending.size() > ConstraintChecks.PENDING_MAX) {
+            throw new QuorateException(
+                            ErrorCode.OUT_OF_MEMORY,
+                            "deferred constraints wait for more than "
+                                    + ConstraintChecks.PENDING_MAX
+                                    + " rows")
+                    .withHint("Change fewer rows in a transaction, or SET CONSTRAINTS IMMEDIATE.");
+        }
+    }
+
+    /// A new queue of all pending checks.
+    public ConstraintChecks all() {
+        ConstraintChecks checks = new ConstraintChecks();
+        pending.forEach(checks::add);
+        return checks;
+    }
+
+    /// A new queue of the checks whose constraints are no longer deferred.
+    public ConstraintChecks immediate() {
+        ConstraintChecks checks = new ConstraintChecks();
+        pending.stream().filter(check -> !isDeferred(check)).forEach(checks::add);
+        return checks;
+    }
+
+    /// The [#immediate] checks have passed.
+    public void removeImmediate() {
+        if (!pending.stream().allMatch(this::isDeferred)) {
+            replace(new ArrayList<>(pending.stream().filter(this::isDeferred).toList()));
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorate.sql.exec.constraint;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.encoding.TypeText;
+import io.quorate.txn.api.DuplicateError;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The error if the key of a new row exists in an index, made from what was to be written there.
+public record DuplicateKey(
+        TableRows rows, IndexDescriptor index, SessionFormat format, Schema schema)
+        implements DuplicateError {
+    @Override
+    public QuorateException of(ByteSlice key, ByteSlice value) {
+        TableDescriptor table = rows.table();
+        @Nullable Object[] row =
+                index.equals(table.primary())
+                        ? rows.decode(key, value)
+                        : rows.decodeEntry(index, key, value);
+        return error(table, index, row, format, schema);
+    }
+
+    public static QuorateException error(
+            TableDescriptor table,
+            IndexDescriptor index,
+            @Nullable Object[] row,
+            SessionFormat format,
+            Schema schema) {
+        List<String> names = new ArrayList<>();
+        List<String> values = new ArrayList<>();
+        for (int position : table.positionsOf(index)) {
+            names.add(
+                    Deparser.label(
+                            table.columns().get(position),
+                            table,
+                            schema,
+                            List.of(Schema.PUBLIC),
+                            format));
+            values.add(shown(table, position, row, format));
+        }
+        return new QuorateException(
+                        ErrorCode.UNIQUE_VIOLATION,
+                        "duplicate key value violates unique constraint \"" + index.name() + "\"")
+                .withDetail(
+                        "Key ("
+                                + String.join(", ", names)
+                                + ")=("
+                                + String.join(", ", values)
+                                + ") already exists.")
+                .withObject(ErrorObject.ofConstraint(table.schema(), table.name(), index.name()));
+    }
+
+    public static String shown(
+            TableDescriptor table, int position, @Nullable Object[] row, SessionFormat format) {
+        Object value = row[position];
+        return value == null
+                ? "null"
+                : TypeText.encode(table.columns().get(position).type(), value, format);
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.sql.exec.coprocessor;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.region.api.RowPrograms.Memo;
+import io.quorate.region.api.RowPrograms.Recall;
+import io.quorate.region.api.RowPrograms.Run;
+import org.jspecify.annotations.Nullable;
+
+/// Puts the number of rows that a run was given before its result, for EXPLAIN ANALYZE.
+final class CountingRun implements Run {
+    /// The first byte of a program that asks for the count, and of its result.
+    static final int MARKER = 0x7f;
+
+    private final Run run;
+    private long keys;
+
+    CountingRun(Run run) {
+        this.run = run;
+    }
+
+    @Override
+    public boolean readsKeys() {
+        return run.readsKeys();
+    }
+
+    @Override
+    public boolean take(ByteSlice key, ByteSlice value) {
+        keys++;
+        return run.take(key, value);
+    }
+
+    @Override
+    public Recall recall(Memo memo) {
+        Recall recall = run.recall(memo);
+        keys += recall == Recall.UNABLE ? 0 : ((ColumnMemo) memo).rows();
+        return recall;
+    }
+
+    @Override
+    public void beginMemo() {
+        run.beginMemo();
+    }
+
+    @Override
+    public @Nullable Memo memo(@Nullable Memo earlier) {
+        return run.memo(earlier);
+    }
+
+    @Override
+    public ByteSlice result() {
+        ByteWriter out = new ByteWriter();
+        out.putByte(MARKER);
+        out.putVarLong(keys);
+        out.putRaw(run.result());
+        return out.intoSlice();
+    }
+}

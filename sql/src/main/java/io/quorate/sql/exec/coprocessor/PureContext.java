@@ -1,0 +1,109 @@
+package io.quorate.sql.exec.coprocessor;
+
+import io.quorate.common.env.RandomSource;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.CallContext;
+import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.type.SessionFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What functions find at a region, where there is no session: one that asks for it makes the region give
+/// up.
+public final class PureContext implements CallContext {
+    public static final PureContext INSTANCE = new PureContext();
+
+    private PureContext() {}
+
+    private static QuorateException noSession() {
+        return new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED, "there is no session where the rows are");
+    }
+
+    @Override
+    public long transactionMicros() {
+        throw noSession();
+    }
+
+    @Override
+    public long statementMicros() {
+        throw noSession();
+    }
+
+    @Override
+    public long clockMicros() {
+        throw noSession();
+    }
+
+    @Override
+    public Long transactionId(boolean onlyWriting) {
+        throw noSession();
+    }
+
+    @Override
+    public void sleep(long micros) {
+        throw noSession();
+    }
+
+    /// Never a default: a function that reads a setting must not be folded or pushed down with another value.
+    @Override
+    public SessionFormat format() {
+        throw noSession();
+    }
+
+    @Override
+    public RandomSource random() {
+        throw noSession();
+    }
+
+    @Override
+    public @Nullable String setting(String name) {
+        throw noSession();
+    }
+
+    @Override
+    public void changeSetting(String name, @Nullable String value, boolean local) {
+        throw noSession();
+    }
+
+    @Override
+    public String currentDatabase() {
+        throw noSession();
+    }
+
+    @Override
+    public String currentUser() {
+        throw noSession();
+    }
+
+    @Override
+    public String sessionUser() {
+        throw noSession();
+    }
+
+    @Override
+    public List<String> searchPath(boolean implicit) {
+        throw noSession();
+    }
+
+    @Override
+    public int backendPid() {
+        throw noSession();
+    }
+
+    @Override
+    public boolean cancelSession(int processId) {
+        throw noSession();
+    }
+
+    @Override
+    public boolean endSession(int processId, long timeoutMillis) {
+        throw noSession();
+    }
+
+    @Override
+    public CatalogLookup catalog() {
+        throw noSession();
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorate.sql.exec.coprocessor;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.vector.Column;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.apache.datasketches.hll.HllSketch;
+import org.apache.datasketches.hll.HllUnion;
+import org.jspecify.annotations.Nullable;
+
+/// What [SampleRun]s made of the pages of a table, put together.
+public final class SampledRows {
+    private final int rowsMax;
+    private final List<SqlType> types;
+    private final HllUnion[] unions;
+    private final PriorityQueue<Sampled> sample =
+            new PriorityQueue<>(Comparator.comparingLong(Sampled::lot).reversed());
+
+    /// Lots from here on are in the sample of some pages only.
+    private long lotEnd = Long.MAX_VALUE;
+
+    private long rowsRead;
+
+    private record Sampled(long lot, @Nullable Object[] values) {}
+
+    /// @param rowsMax of the sample
+    public SampledRows(Fragment fragment, int rowsMax) {
+        this.rowsMax = rowsMax;
+        types = fragment.givenTypes();
+        unions = new HllUnion[fragment.columns().size()];
+        for (int i = 0; i < unions.length; i++) {
+            unions[i] = new HllUnion(ColumnSketch.BITS);
+        }
+    }
+
+    /// Takes the result of a page; false where the region gave up.
+    public boolean add(ByteSlice bytes) {
+        FragmentResult result = FragmentResult.read(types, bytes);
+        if (result == null) {
+            return false;
+        }
+        rowsRead += result.rowsRead();
+        lotEnd = Math.min(lotEnd, result.states().getLong());
+        for (int row = 0; row < result.count(); row++) {
+            add(result.columns(), row);
+        }
+        while (!sample.isEmpty() && sample.peek().lot() >= lotEnd) {
+            sample.remove();
+        }
+        for (HllUnion union : unions) {
+            ByteSlice sketch = result.states().getBytes();
+            if (!sketch.isEmpty()) {
+                union.update(HllSketch.heapify(sketch.toByteArray()));
+            }
+        }
+        return true;
+    }
+
+    private void add(Column[] columns, int row) {
+        long lot = columns[0].number(row);
+        if (lot >= lotEnd) {
+            return;
+        }
+        @Nullable Object[] values = new Object[columns.length - 1];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = columns[i + 1].get(row);
+        }
+        sample.add(new Sampled(lot, values));
+        if (sample.size() > rowsMax) {
+            lotEnd = sample.remove().lot();
+        }
+    }
+
+    /// How many rows there were.
+    public long rowsRead() {
+        return rowsRead;
+    }
+
+    /// About how many different values a column has; 0 where they have no order.
+    public double distinct(int column) {
+        return unions[column].getEstimate();
+    }
+
+    /// Some of the rows, or all; each has a value for each column.
+    public List<@Nullable Object[]> rows() {
+        List<Sampled> ordered = new ArrayList<>(sample);
+        ordered.sort(Comparator.comparingLong(Sampled::lot));
+        return ordered.stream().map(Sampled::values).toList();
+    }
+}

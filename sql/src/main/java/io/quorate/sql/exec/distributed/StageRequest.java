@@ -1,0 +1,49 @@
+package io.quorate.sql.exec.distributed;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
+import io.quorate.tso.api.Timestamp;
+import java.util.List;
+
+/// What a node is asked for queries that are spread over the nodes. All of it may be asked again.
+sealed interface StageRequest {
+    long query();
+
+    /// Carry out a task, or tell how far it is.
+    record Run(TaskId task, Assignment assignment) implements StageRequest {
+        @Override
+        public long query() {
+            return task.query();
+        }
+    }
+
+    /// @param stage as [StageCodec] writes it
+    /// @param snapshot at which tables are read
+    /// @param ranges of the table's rows; empty where there are inputs
+    /// @param inputs all outputs of each earlier stage
+    /// @param part of each of these outputs
+    /// @param parts of this task's own output
+    /// @param memoryBytes what it may hold before it goes on from disk
+    record Assignment(
+            ByteSlice stage,
+            Timestamp snapshot,
+            List<KeyRange> ranges,
+            List<List<Output>> inputs,
+            int part,
+            int parts,
+            long memoryBytes) {}
+
+    /// Give rows of a part of a task's output, from a block on.
+    record Fetch(TaskId task, int part, int block) implements StageRequest {
+        @Override
+        public long query() {
+            return task.query();
+        }
+    }
+
+    /// The gateway still wants what there is.
+    record Keep(long query) implements StageRequest {}
+
+    /// Nothing of the query is wanted any more.
+    record Forget(long query) implements StageRequest {}
+}

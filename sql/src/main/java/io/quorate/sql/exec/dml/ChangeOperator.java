@@ -1,0 +1,84 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.plan.Scalar;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that changes rows: all of it when it is opened, then the rows of RETURNING.
+public abstract class ChangeOperator implements Operator {
+    /// How many keys are locked with one call.
+    static final int LOCK_BATCH_KEYS = 512;
+
+    private final Frame frame;
+    private final @Nullable List<Scalar> returning;
+    private @Nullable HeldRows returned;
+    private @Nullable RowSource giving;
+    private long affected;
+
+    ChangeOperator(Frame frame, @Nullable List<Scalar> returning) {
+        this.frame = frame;
+        this.returning = returning;
+    }
+
+    /// Makes the change, calling [#changed] for each row.
+    abstract void change();
+
+    /// Counts a row.
+    ///
+    /// @param row what RETURNING stands over
+    final void changed(@Nullable Object[] row) {
+        affected++;
+        if (returning != null) {
+            @Nullable Object[] values =
+                    frame.context().transaction().beforeStatement(() -> returned(returning, row));
+            HeldRows rows = returned;
+            if (rows == null) {
+                rows = frame.run().workspace().holdRows();
+                returned = rows;
+            }
+            rows.add(values);
+        }
+    }
+
+    private @Nullable Object[] returned(List<Scalar> expressions, @Nullable Object[] row) {
+        @Nullable Object[] values = new Object[expressions.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = frame.evaluate(expressions.get(i), row);
+        }
+        return values;
+    }
+
+    final Frame frame() {
+        return frame;
+    }
+
+    public final long affectedRows() {
+        return affected;
+    }
+
+    @Override
+    public final void open() {
+        change();
+    }
+
+    @Override
+    public final @Nullable Object @Nullable [] next() {
+        if (giving == null && returned != null) {
+            giving = returned.read();
+        }
+        return giving == null ? null : giving.next();
+    }
+
+    @Override
+    public final void close() {
+        if (returned != null) {
+            returned.close();
+        }
+        returned = null;
+        giving = null;
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.plan.PlanNode;
+import org.jspecify.annotations.Nullable;
+
+/// Inserts the rows of its input. They are all read first where reading could meet what was written:
+/// the transaction's reads see its writes.
+public final class InsertOperator extends ChangeOperator {
+    private final Operator input;
+    private final PlanNode.Insert node;
+
+    public InsertOperator(Operator input, PlanNode.Insert node, Frame frame) {
+        super(frame, node.returning());
+        this.input = input;
+        this.node = node;
+    }
+
+    @Override
+    void change() {
+        RowWriter writer = new RowWriter(node.table(), frame());
+        if (node.input() instanceof PlanNode.Values) {
+            input.open();
+            try {
+                for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
+                    insert(writer, row);
+                }
+            } finally {
+                input.close();
+            }
+            return;
+        }
+        HeldRows rows = frame().run().hold(input);
+        for (@Nullable Object[] row : rows) {
+            insert(writer, row);
+        }
+        rows.close();
+    }
+
+    private void insert(RowWriter writer, @Nullable Object[] given) {
+        Cancellation.step();
+        @Nullable Object[] row = writer.own(given);
+        writer.check(row);
+        writer.insert(writer.newKey(row), row);
+        changed(row);
+    }
+}

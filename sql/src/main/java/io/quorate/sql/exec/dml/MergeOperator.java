@@ -1,0 +1,154 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.txn.api.WaitPolicy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Does for each row of its input what MERGE says: the input's rows are those of the data source, then
+/// the columns and the key of the table's row that matches, which are NULL where none does.
+public final class MergeOperator extends ChangeOperator {
+    /// What happens to one row of the table.
+    ///
+    /// @param oldKey and `oldRow`: null for an insert
+    /// @param newKey and `newRow`: null for a delete
+    private record Change(
+            @Nullable ByteSlice oldKey,
+            @Nullable Object @Nullable [] oldRow,
+            @Nullable ByteSlice newKey,
+            @Nullable Object @Nullable [] newRow) {}
+
+    private final Operator input;
+    private final PlanNode.Merge node;
+    private final int width;
+
+    public MergeOperator(Operator input, PlanNode.Merge node, Frame frame) {
+        super(frame, null);
+        this.input = input;
+        this.node = node;
+        this.width = node.table().rows().table().columns().size();
+    }
+
+    @Override
+    void change() {
+        HeldRows rows = frame().run().hold(input);
+        RowWriter writer = new RowWriter(node.table(), frame());
+        Set<ByteSlice> taken = new HashSet<>();
+        List<Change> changes = new ArrayList<>();
+        for (@Nullable Object[] row : rows) {
+            Cancellation.step();
+            PlanNode.MergeBranch branch = branchOf(row);
+            Change change = branch == null ? null : prepare(branch.action(), row, writer);
+            if (change != null) {
+                refuseSecond(change.oldKey(), taken);
+                changes.add(change);
+            }
+        }
+        lock(new ArrayList<>(taken));
+        carryOut(changes, writer);
+        rows.close();
+    }
+
+    private PlanNode.@Nullable MergeBranch branchOf(@Nullable Object[] row) {
+        boolean matched = row[row.length - 1] != null;
+        for (PlanNode.MergeBranch branch : node.branches()) {
+            if (branch.matched() == matched && frame().passes(branch.condition(), row)) {
+                return branch;
+            }
+        }
+        return null;
+    }
+
+    /// Null for DO NOTHING.
+    private @Nullable Change prepare(
+            PlanNode.MergeAction action, @Nullable Object[] row, RowWriter writer) {
+        return switch (action) {
+            case PlanNode.MergeAction.Nothing nothing -> null;
+            case PlanNode.MergeAction.Delete delete ->
+                    new Change(keyOf(row), tableRow(row), null, null);
+            case PlanNode.MergeAction.Insert insert -> {
+                @Nullable Object[] newRow = new Object[width];
+                for (int i = 0; i < width; i++) {
+                    newRow[i] = frame().evaluate(insert.row().get(i), row);
+                }
+                writer.check(newRow);
+                yield new Change(null, null, writer.newKey(newRow), newRow);
+            }
+            case PlanNode.MergeAction.Update update -> {
+                @Nullable Object[] newRow = tableRow(row);
+                for (int i = 0; i < update.positions().length; i++) {
+                    newRow[update.positions()[i]] = frame().evaluate(update.values().get(i), row);
+                }
+                writer.check(newRow);
+                ByteSlice key = keyOf(row);
+                boolean hidden = node.table().rows().table().hasHiddenRowId();
+                yield new Change(key, tableRow(row), hidden ? key : writer.newKey(newRow), newRow);
+            }
+        };
+    }
+
+    private static ByteSlice keyOf(@Nullable Object[] row) {
+        return (ByteSlice) Check.present(row[row.length - 1], "a match has a key");
+    }
+
+    private @Nullable Object[] tableRow(@Nullable Object[] row) {
+        return Arrays.copyOfRange(row, row.length - 1 - width, row.length - 1);
+    }
+
+    private void refuseSecond(@Nullable ByteSlice key, Set<ByteSlice> taken) {
+        if (key != null && (frame().run().isWritten(key) || !taken.add(key))) {
+            throw new QuorateException(
+                            ErrorCode.CARDINALITY_VIOLATION,
+                            "MERGE command cannot affect row a second time")
+                    .withHint(
+                            "Ensure that not more than one source row matches any one target row.");
+        }
+    }
+
+    private void lock(List<ByteSlice> keys) {
+        for (int from = 0; from < keys.size(); from += LOCK_BATCH_KEYS) {
+            Cancellation.check();
+            int to = Math.min(keys.size(), from + LOCK_BATCH_KEYS);
+            frame().context().transaction().lock(keys.subList(from, to), WaitPolicy.WAIT);
+        }
+    }
+
+    /// What goes, goes before what comes, so that rows may take over keys.
+    private void carryOut(List<Change> changes, RowWriter writer) {
+        for (Change change : changes) {
+            if (change.oldKey() == null || change.oldRow() == null) {
+                continue;
+            }
+            if (change.newKey() == null || change.newRow() == null) {
+                writer.delete(change.oldKey(), change.oldRow());
+            } else {
+                writer.removeOld(
+                        change.oldKey(), change.oldRow(), change.newKey(), change.newRow());
+            }
+        }
+        for (Change change : changes) {
+            if (change.newKey() != null && change.newRow() != null) {
+                if (change.oldKey() == null || change.oldRow() == null) {
+                    writer.insert(change.newKey(), change.newRow());
+                } else {
+                    writer.writeNew(
+                            change.oldKey(), change.oldRow(), change.newKey(), change.newRow());
+                }
+            }
+            changed(Evaluator.NO_ROW);
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.ErrorObject;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.constraint.DuplicateKey;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.row.TableRows.IndexEntry;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.txn.api.DuplicateError;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Writes rows with their index entries, and judges them first by the table's constraints.
+final class RowWriter {
+    private static final int SHOWN_VALUE_MAX = 64;
+
+    private final TableRows rows;
+    private final TableDescriptor table;
+    private final List<PlanNode.NamedCheck> checks;
+    private final PlanNode.ChangedTable changed;
+    private final ConstraintChecks pending;
+    private final Frame frame;
+    private final Transaction transaction;
+
+    RowWriter(PlanNode.ChangedTable changed, Frame frame) {
+        this.rows = changed.rows();
+        this.table = rows.table();
+        this.checks = changed.checks();
+        this.changed = changed;
+        this.pending = frame.run().checks();
+        this.frame = frame;
+        this.transaction = frame.context().transaction();
+    }
+
+    /// A row that may be changed: the input's own where nothing is computed into it.
+    @Nullable Object[] own(@Nullable Object[] row) {
+        return changed.generated().isEmpty() ? row : row.clone();
+    }
+
+    /// As [#checkForTable], and refuses a row that a view would not show (44000) or that does not fit the
+    /// partition it was meant for (23514).
+    void check(@Nullable Object[] row) {
+        checkForTable(row);
+        for (PlanNode.NamedCheck check : changed.viewChecks()) {
+            if (!Boolean.TRUE.equals(frame.evaluate(check.condition(), row))) {
+                throw violated(check, row);
+            }
+        }
+    }
+
+    /// Computes the generated columns of a new row, and refuses it where no partition takes it (23514), or it
+    /// breaks NOT NULL (23502) or a CHECK (23514).
+    void checkForTable(@Nullable Object[] row) {
+        compute(row, false);
+        if (table.partitioning() != null) {
+            check(row, true);
+        }
+        for (int i = 0; i < row.length; i++) {
+            ColumnDescriptor column = table.columns().get(i);
+            if (row[i] == null && column.notNull()) {
+                throw new QuorateException(
+                                ErrorCode.NOT_NULL_VIOLATION,
+                                "null value in column \""
+                                        + column.name()
+                                        + "\" of relation \""
+                                        + table.name()
+                                        + "\" violates not-null constraint")
+                        .withDetail(failingRow(row))
+                        .withObject(
+                                ErrorObject.ofColumn(table.schema(), table.name(), column.name()));
+            }
+        }
+        check(row, false);
+    }
+
+    /// @param routes whether to look for a partition, or at the constraints
+    private void check(@Nullable Object[] row, boolean routes) {
+        for (PlanNode.NamedCheck check : checks) {
+            if ((check.kind() == BoundCheck.Kind.ROUTE) == routes
+                    && Boolean.FALSE.equals(frame.evaluate(check.condition(), row))) {
+                throw violated(check, row);
+            }
+        }
+    }
+
+    private QuorateException violated(PlanNode.NamedCheck check, @Nullable Object[] row) {
+        String name = "\"" + check.name() + "\"";
+        return switch (check.kind()) {
+            case VIEW ->
+                    new QuorateException(
+                                    ErrorCode.WITH_CHECK_OPTION_VIOLATION,
+                                    "new row violates check option for view " + name)
+                            .withDetail(failingRow(row));
+            case PARTITION ->
+                    new QuorateException(
+                                    ErrorCode.CHECK_VIOLATION,
+                                    "new row for relation "
+                                            + name
+                                            + " violates partition constraint")
+                            .withDetail(failingRow(row));
+            case ROUTE ->
+                    new QuorateException(
+                                    ErrorCode.CHECK_VIOLATION,
+                                    "no partition of relation " + name + " found for row")
+                            .withDetail(failingRow(row));
+            case CONSTRAINT ->
+                    new QuorateException(
+                                    ErrorCode.CHECK_VIOLATION,
+                                    "new row for relation \""
+                                            + table.name()
+                                            + "\" violates check constraint "
+                                            + name)
+                            .withDetail(failingRow(row))
+                            .withObject(
+                                    ErrorObject.ofConstraint(
+                                            table.schema(), table.name(), check.name()));
+        };
+    }
+
+    /// What indexes look at is not stored: it is computed anew for the rows that are there.
+    private void compute(@Nullable Object[] row, boolean hiddenOnly) {
+        for (PlanNode.GeneratedColumn column : changed.generated()) {
+            if (column.hidden() || !hiddenOnly) {
+                row[column.position()] = frame.evaluate(column.value(), row);
+            }
+        }
+    }
+
+    /// The key that a new row will have.
+    ByteSlice newKey(@Nullable Object[] row) {
+        return table.hasHiddenRowId()
+                ? rows.newHiddenKey(
+                        transaction.start(), frame.context().hiddenRowNumbers().getAsInt())
+                : rows.rowKey(row);
+    }
+
+    void insert(ByteSlice key, @Nullable Object[] row) {
+        insert(key, row, List.of());
+    }
+
+    /// Inserts a row whose keys in the indexes of `absent` are locked and known not to exist.
+    void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
+        ByteSlice value = rows.rowValue(row);
+        if (table.hasHiddenRowId() || absent.contains(table.primary())) {
+            transaction.put(key, value);
+        } else {
+            transaction.insert(key, value, duplicate(table.primary(), row));
+        }
+        for (IndexDescriptor index : table.secondary()) {
+            if (!rows.isIn(index, row)) {
+                continue;
+            }
+            IndexEntry entry = rows.entry(index, row, key);
+            if (absent.contains(index)) {
+                transaction.put(entry.key(), entry.value());
+            } else {
+                writeEntry(index, entry, row);
+            }
+        }
+        pending.inserted(changed, key, row);
+    }
+
+    void delete(ByteSlice key, @Nullable Object[] row) {
+        compute(row, true);
+        for (IndexDescriptor index : table.secondary()) {
+            if (rows.isIn(index, row)) {
+                transaction.delete(rows.entry(index, row, key).key());
+            }
+        }
+        transaction.delete(key);
+        pending.deleted(changed, row);
+    }
+
+    /// The first half of an update: takes away the keys that the new row does not have.
+    void removeOld(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        compute(oldRow, true);
+        for (IndexDescriptor index : table.secondary()) {
+            if (!rows.isIn(index, oldRow)) {
+                continue;
+            }
+            ByteSlice oldEntry = rows.entry(index, oldRow, oldKey).key();
+            if (!rows.isIn(index, newRow)
+                    || !oldEntry.equals(rows.entry(index, newRow, newKey).key())) {
+                transaction.delete(oldEntry);
+            }
+        }
+        if (!oldKey.equals(newKey)) {
+            transaction.delete(oldKey);
+        }
+    }
+
+    /// The second half: writes the keys of the new row. All first halves of a statement come before its
+    /// second halves, so that rows may exchange their keys.
+    void writeNew(
+            ByteSlice oldKey,
+            @Nullable Object[] oldRow,
+            ByteSlice newKey,
+            @Nullable Object[] newRow) {
+        // The rows were laid aside since the first half, and without this.
+        compute(oldRow, true);
+        ByteSlice newValue = rows.rowValue(newRow);
+        if (oldKey.equals(newKey)) {
+            transaction.put(newKey, newValue);
+        } else {
+            transaction.insert(newKey, newValue, duplicate(table.primary(), newRow));
+        }
+        for (IndexDescriptor index : table.secondary()) {
+            if (!rows.isIn(index, newRow)) {
+                continue;
+            }
+            IndexEntry newEntry = rows.entry(index, newRow, newKey);
+            IndexEntry oldEntry =
+                    rows.isIn(index, oldRow) ? rows.entry(index, oldRow, oldKey) : null;
+            if (oldEntry == null || !oldEntry.key().equals(newEntry.key())) {
+                writeEntry(index, newEntry, newRow);
+            } else if (!oldEntry.value().equals(newEntry.value())) {
+                transaction.put(newEntry.key(), newEntry.value());
+            }
+        }
+        pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
+    }
+
+    private void writeEntry(IndexDescriptor index, IndexEntry entry, @Nullable Object[] row) {
+        if (entry.mustBeUnique()) {
+            transaction.insert(entry.key(), entry.value(), duplicate(index, row));
+        } else {
+            transaction.put(entry.key(), entry.value());
+            if (index.isDistinct()) {
+                pending.entered(changed, index, row);
+            }
+        }
+    }
+
+    /// The error if a new row's key exists in an index. It is kept until the commit, and rows may be long: it
+    /// holds no more of them than it tells.
+    private DuplicateError duplicate(IndexDescriptor index, @Nullable Object[] row) {
+        SessionFormat format = frame.context().call().format();
+        Schema schema =
+                Check.present(frame.context().system(), "rows are written on the gateway").schema();
+        if (index.equals(table.primary()) || rows.tellsColumnsOf(index)) {
+            return new DuplicateKey(rows, index, format, schema);
+        }
+        @Nullable Object[] told = rows.columnsOf(index, row);
+        TableDescriptor ofRow = table;
+        return (_, _) -> DuplicateKey.error(ofRow, index, told, format, schema);
+    }
+
+    private String failingRow(@Nullable Object[] row) {
+        List<String> values = new ArrayList<>();
+        for (int i = 0; i < table.visibleColumns().size(); i++) {
+            String text = shown(i, row);
+            values.add(
+                    text.length() > SHOWN_VALUE_MAX
+                            ? text.substring(0, SHOWN_VALUE_MAX) + "..."
+                            : text);
+        }
+        return "Failing row contains (" + String.join(", ", values) + ").";
+    }
+
+    private String shown(int position, @Nullable Object[] row) {
+        return DuplicateKey.shown(table, position, row, frame.context().call().format());
+    }
+}

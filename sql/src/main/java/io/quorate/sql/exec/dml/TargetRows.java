@@ -1,0 +1,142 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.scan.KeyRanges;
+import io.quorate.sql.exec.scan.TableScanOperator;
+import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.WaitPolicy;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that an UPDATE or DELETE is about: all read before the first is written, each once,
+/// locked.
+final class TargetRows implements AutoCloseable {
+    private final int keySlot;
+    private final HeldRows rows;
+    private final Account seenKeys;
+
+    private TargetRows(int keySlot, Workspace workspace, HeldRows rows) {
+        this.keySlot = keySlot;
+        this.rows = rows;
+        this.seenKeys = workspace.spillable();
+    }
+
+    private TargetRows(int keySlot, Workspace workspace) {
+        this(keySlot, workspace, workspace.holdRows());
+    }
+
+    /// The rows of a plan: read and locked, or where the plan names one key, locked and read in one
+    /// step.
+    static TargetRows of(PlanNode plan, Operator input, int keySlot, Frame frame) {
+        // Locking first may move the snapshot on, which the other changes of the statement share.
+        ByteSlice only = frame.run().putsWritesOff() ? null : onlyKey(plan, frame);
+        if (only != null) {
+            return lockFirst((PlanNode.IndexScan) plan, only, keySlot, frame);
+        }
+        boolean comesOnce =
+                plan instanceof PlanNode.TableScan || plan instanceof PlanNode.IndexScan;
+        return comesOnce
+                        && frame.context().transaction().isOptimistic()
+                        && !frame.run().putsWritesOff()
+                ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
+                : read(input, keySlot, frame);
+    }
+
+    /// The key of the only row that can be meant; null where that takes a look at the table.
+    private static @Nullable ByteSlice onlyKey(PlanNode plan, Frame frame) {
+        if (plan instanceof PlanNode.IndexScan scan
+                && scan.access().index().primary()
+                && scan.access().isPoint()
+                && scan.filter() == null) {
+            List<ByteSlice> keys =
+                    KeyRanges.points(scan.table(), scan.access(), frame, Evaluator.NO_ROW);
+            return keys.size() == 1 ? keys.getFirst() : null;
+        }
+        return null;
+    }
+
+    private static TargetRows lockFirst(
+            PlanNode.IndexScan scan, ByteSlice key, int keySlot, Frame frame) {
+        TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
+        ByteSlice value = frame.context().transaction().lockNewest(key);
+        if (value != null) {
+            targets.rows.add(
+                    TableScanOperator.decode(
+                            scan.table(), scan.withKey(), new KeyValue(key, value)));
+        }
+        return targets;
+    }
+
+    /// Reads and, unless the commit looks for conflicts, locks. Rows that are gone by the time they are
+    /// locked are left out, and those that another change of the same statement was faster to write.
+    static TargetRows read(Operator input, int keySlot, Frame frame) {
+        HeldRows found = frame.run().hold(input);
+        TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
+        Set<ByteSlice> seen = new HashSet<>();
+        List<@Nullable Object[]> batch = new ArrayList<>();
+        for (@Nullable Object[] row : found) {
+            ByteSlice key = targets.keyOf(row);
+            if (!frame.run().isWritten(key) && seen.add(key)) {
+                // Never refused: the transaction keeps the same keys, and has a limit for them.
+                targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
+                batch.add(row);
+            }
+            if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS) {
+                targets.lock(batch, frame);
+                batch.clear();
+            }
+        }
+        targets.lock(batch, frame);
+        found.close();
+        return targets;
+    }
+
+    private void lock(List<@Nullable Object[]> batch, Frame frame) {
+        if (batch.isEmpty()) {
+            return;
+        }
+        Cancellation.check();
+        if (frame.context().transaction().isOptimistic()) {
+            batch.forEach(rows::add);
+            return;
+        }
+        List<ByteSlice> keys = new ArrayList<>(batch.size());
+        for (@Nullable Object[] row : batch) {
+            keys.add(keyOf(row));
+        }
+        List<LockedRow> locked = frame.context().transaction().lock(keys, WaitPolicy.WAIT);
+        for (int i = 0; i < batch.size(); i++) {
+            if (locked.get(i).value() != null) {
+                rows.add(batch.get(i));
+            }
+        }
+    }
+
+    HeldRows rows() {
+        return rows;
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+        seenKeys.close();
+    }
+
+    ByteSlice keyOf(@Nullable Object[] row) {
+        return (ByteSlice) Check.present(row[keySlot], "a row to change has a key");
+    }
+}

@@ -1,0 +1,178 @@
+package io.quorate.sql.exec.expression;
+
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Evaluators;
+import io.quorate.sql.plan.ConversionPlan;
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.Subplan;
+import io.quorate.sql.plan.TableKeys;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Compiles every expression of a plan, including those of its subqueries and referential actions.
+public final class PlanCompiler {
+    private final IdentityHashMap<Scalar, Evaluator> compiled = new IdentityHashMap<>(8);
+
+    /// Foreign keys may form cycles.
+    private final Set<TableKeys> visited = new HashSet<>();
+
+    private PlanCompiler() {}
+
+    public static Evaluators compile(List<PlanNode> roots) {
+        PlanCompiler compiler = new PlanCompiler();
+        roots.forEach(compiler::node);
+        return new Evaluators(compiler.compiled);
+    }
+
+    public static Evaluators compile(ConversionPlan conversion) {
+        PlanCompiler compiler = new PlanCompiler();
+        compiler.scalars(conversion.columns());
+        compiler.generated(conversion.generated());
+        compiler.checks(conversion.checks());
+        return new Evaluators(compiler.compiled);
+    }
+
+    public static Evaluators compileGenerated(List<PlanNode.GeneratedColumn> columns) {
+        PlanCompiler compiler = new PlanCompiler();
+        compiler.generated(columns);
+        return new Evaluators(compiler.compiled);
+    }
+
+    private void node(PlanNode node) {
+        for (PlanNode part : PhysicalPlan.partsOf(node)) {
+            node(part);
+        }
+        switch (node) {
+            case PlanNode.TableScan scan -> scalar(scan.filter());
+            case PlanNode.IndexScan scan -> access(scan.access(), scan.filter());
+            case PlanNode.ViewScan scan -> scalar(scan.filter());
+            case PlanNode.Values values -> values.tuples().forEach(this::scalars);
+            case PlanNode.FunctionScan scan -> scalars(scan.calls());
+            case PlanNode.Project project -> scalars(project.expressions());
+            case PlanNode.ProjectSet project -> scalars(project.expressions());
+            case PlanNode.Filter filter -> scalar(filter.condition());
+            case PlanNode.HashJoin join ->
+                    scalars(join.leftKeys()).scalars(join.rightKeys()).scalar(join.residual());
+            case PlanNode.NestedLoop join -> scalar(join.condition());
+            case PlanNode.LookupJoin join ->
+                    access(join.access(), join.filter()).scalar(join.residual());
+            case PlanNode.LateralJoin join -> scalars(join.arguments()).scalar(join.condition());
+            case PlanNode.Aggregate aggregate -> aggregate(aggregate);
+            case PlanNode.Gather gather -> {
+                node(gather.scan());
+                scalars(gather.arguments()).scalar(gather.limit()).scalar(gather.offset());
+            }
+            case PlanNode.FinalAggregate whole -> node(whole.aggregate());
+            case PlanNode.Window window -> window(window);
+            case PlanNode.Limit limit -> scalar(limit.limit()).scalar(limit.offset());
+            case PlanNode.TopRows top -> scalar(top.limit()).scalar(top.offset());
+            case PlanNode.Insert insert -> insert(insert);
+            case PlanNode.Update update ->
+                    table(update.table()).scalars(update.values()).scalars(update.returning());
+            case PlanNode.Delete delete -> table(delete.table()).scalars(delete.returning());
+            case PlanNode.Merge merge -> merge(merge);
+            // Runs only at the regions, which compile the fragment.
+            case PlanNode.PartialAggregate _ -> {}
+            case PlanNode.Staged _, PlanNode.Given _, PlanNode.Sort _, PlanNode.Distinct _ -> {}
+            case PlanNode.SetOperation _, PlanNode.With _, PlanNode.CommonScan _ -> {}
+            case PlanNode.Recursive _, PlanNode.LockRows _ -> {}
+        }
+    }
+
+    private PlanCompiler access(IndexAccess access, @Nullable Scalar filter) {
+        for (IndexAccess.Span span : access.spans()) {
+            for (List<IndexAccess.Constraint> column : span.columns()) {
+                column.forEach(constraint -> scalars(constraint.operands()));
+            }
+        }
+        return scalar(filter);
+    }
+
+    private void aggregate(PlanNode.Aggregate aggregate) {
+        scalars(aggregate.groups());
+        for (PlanNode.GroupedCall call : aggregate.calls()) {
+            scalars(call.arguments()).scalars(call.orderKeys()).scalar(call.filter());
+        }
+    }
+
+    private void window(PlanNode.Window window) {
+        scalars(window.partition()).scalars(window.orderKeys());
+        for (PlanNode.FramedCall call : window.calls()) {
+            scalars(call.arguments()).scalar(call.filter());
+            scalar(call.startOffset()).scalar(call.endOffset());
+        }
+    }
+
+    private void insert(PlanNode.Insert insert) {
+        table(insert.table()).scalars(insert.returning());
+        PlanNode.OnConflict conflict = insert.conflict();
+        if (conflict != null) {
+            scalars(conflict.values()).scalar(conflict.filter());
+        }
+    }
+
+    private void merge(PlanNode.Merge merge) {
+        table(merge.table());
+        for (PlanNode.MergeBranch branch : merge.branches()) {
+            scalar(branch.condition());
+            switch (branch.action()) {
+                case PlanNode.MergeAction.Update update -> scalars(update.values());
+                case PlanNode.MergeAction.Insert insert -> scalars(insert.row());
+                case PlanNode.MergeAction.Delete _, PlanNode.MergeAction.Nothing _ -> {}
+            }
+        }
+    }
+
+    private PlanCompiler table(PlanNode.ChangedTable table) {
+        generated(table.generated());
+        checks(table.checks());
+        checks(table.viewChecks());
+        if (visited.add(table.keys())) {
+            for (TableKeys.Dependent dependent : table.keys().dependents()) {
+                node(dependent.rows());
+                table(dependent.table())
+                        .scalars(dependent.defaults())
+                        .scalars(dependent.domainChecks());
+            }
+        }
+        return this;
+    }
+
+    private void generated(List<PlanNode.GeneratedColumn> columns) {
+        columns.forEach(column -> scalar(column.value()));
+    }
+
+    private void checks(List<PlanNode.NamedCheck> checks) {
+        checks.forEach(check -> scalar(check.condition()));
+    }
+
+    private PlanCompiler scalars(@Nullable List<Scalar> scalars) {
+        if (scalars != null) {
+            scalars.forEach(this::scalar);
+        }
+        return this;
+    }
+
+    private PlanCompiler scalar(@Nullable Scalar scalar) {
+        if (scalar == null || compiled.containsKey(scalar)) {
+            return this;
+        }
+        compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));
+        for (Subplan subplan : scalar.subplans()) {
+            node(subplan.plan());
+            GroupedPlan grouped = subplan.grouped();
+            if (grouped != null) {
+                node(grouped.plan());
+                scalars(grouped.keys()).scalar(grouped.value());
+            }
+        }
+        return this;
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.sql.exec.expression;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.numeric.Numeric;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// The results of one subquery, by its arguments.
+///
+/// Arguments match only if they are indistinguishable. SQL equality is too coarse, since a subquery can
+/// tell 1.0 from 1.00 and `1 day` from `24 hours`, and some types have none.
+final class SubqueryCache implements Frame.Resource {
+    private static final int ENTRIES_MAX = 10_000;
+
+    private final Map<List<@Nullable Object>, @Nullable Object> results = new HashMap<>();
+    private final Account account;
+    private long misses;
+    private @Nullable GroupedResults groups;
+
+    SubqueryCache(Account account) {
+        this.account = account;
+    }
+
+    /// Null if an argument is of a type that is not cached.
+    static @Nullable List<@Nullable Object> keyOf(@Nullable Object[] arguments) {
+        List<@Nullable Object> key = new ArrayList<>(arguments.length);
+        for (Object argument : arguments) {
+            switch (argument) {
+                case null -> key.add(null);
+                case Long _, String _, Boolean _, Double _, Float _, ByteSlice _, UUID _ ->
+                        key.add(argument);
+                case Numeric number -> key.add(number.toString());
+                case Interval span ->
+                        key.add(span.months() + " " + span.days() + " " + span.micros());
+                default -> {
+                    return null;
+                }
+            }
+        }
+        return key;
+    }
+
+    boolean contains(List<@Nullable Object> key) {
+        return results.containsKey(key);
+    }
+
+    @Nullable Object get(List<@Nullable Object> key) {
+        return results.get(key);
+    }
+
+    /// False if there is no room. A result without arguments is always kept.
+    boolean tryPut(List<@Nullable Object> key, @Nullable Object result) {
+        long bytes = HeapSize.of(key.toArray()) + HeapSize.MAP_ENTRY + HeapSize.of(result);
+        if (key.isEmpty()) {
+            account.take(bytes);
+        } else if (results.size() == ENTRIES_MAX || !account.tryTake(bytes)) {
+            return false;
+        }
+        results.put(key, result);
+        return true;
+    }
+
+    /// Counts a miss. Returns the results for all arguments once computing them has become worthwhile.
+    @Nullable GroupedResults afterMiss(GroupedPlan plan, Frame frame) {
+        if (misses++ == plan.worthwhileRuns()) {
+            groups = GroupedResults.tryCompute(plan, frame);
+        }
+        return groups;
+    }
+
+    @Override
+    public void close() {
+        for (Object result : results.values()) {
+            if (result instanceof Frame.Resource resource) {
+                resource.close();
+            }
+        }
+        account.close();
+    }
+}

@@ -1,0 +1,277 @@
+package io.quorate.sql.exec.expression;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.Subquery;
+import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.exec.runtime.CommonTable;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.GroupKey;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Subplan;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.value.Datums;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A subquery in an expression, run when its value is first needed.
+///
+/// Without arguments it runs once, volatile or not, and again only if a common table that it reads is
+/// recomputed. A volatile one runs for each row if it refers to the row, and once per invocation of the
+/// enclosing query if it refers only to queries further out. Others go through a [SubqueryCache].
+final class SubqueryEvaluator implements Evaluator {
+    private record InitPlanKey(int id) {}
+
+    private final Subquery subquery;
+    private final PlanNode plan;
+    private final @Nullable GroupedPlan grouped;
+    private final Evaluator[] left;
+    private final Evaluator[] arguments;
+    private final Object cacheKey;
+    private final boolean readsRow;
+    private final boolean isVolatile;
+    private final List<CommonTable.Key> outerTables;
+    private final SqlType @Nullable [] hashTypes;
+
+    SubqueryEvaluator(Subplan subplan, Evaluator[] left, Evaluator[] arguments) {
+        this.subquery = subplan.subquery();
+        this.plan = subplan.plan();
+        this.grouped = subplan.grouped();
+        this.left = left;
+        this.arguments = arguments;
+        this.cacheKey = subquery.initPlan() == 0 ? this : new InitPlanKey(subquery.initPlan());
+        this.readsRow = !subquery.arguments().stream().allMatch(Expr.Correlated.class::isInstance);
+        this.isVolatile = Rels.isVolatile(subquery.query());
+        this.outerTables =
+                Rels.outerTables(subquery.query()).stream().map(CommonTable.Key::new).toList();
+        this.hashTypes = hashTypes(subquery);
+    }
+
+    @Override
+    public @Nullable Object evaluate(Frame frame, @Nullable Object[] row) {
+        @Nullable Object[] values = Evaluator.all(arguments, frame, row);
+        return switch (subquery.kind()) {
+            case SCALAR -> memo(frame, values, this::scalar);
+            case EXISTS -> memo(frame, values, this::exists);
+            case ARRAY -> memo(frame, values, this::array);
+            case ANY, ALL -> quantified(frame, row, values);
+        };
+    }
+
+    private interface Computation {
+        @Nullable Object compute(Frame frame);
+    }
+
+    private @Nullable Object memo(Frame frame, @Nullable Object[] values, Computation computation) {
+        if (isVolatile && readsRow) {
+            return run(frame, values, computation);
+        }
+        Frame home = isVolatile && values.length > 0 ? frame : frame.innermostWith(outerTables);
+        SubqueryCache cache =
+                home.kept(cacheKey, () -> new SubqueryCache(home.run().workspace().fixed()));
+        List<@Nullable Object> key = SubqueryCache.keyOf(isVolatile ? NO_ROW : values);
+        if (key != null && cache.contains(key)) {
+            return cache.get(key);
+        }
+        GroupedResults all = grouped == null ? null : cache.afterMiss(grouped, home);
+        if (all != null) {
+            return all.valueIn(frame.invoke(values));
+        }
+        Object result = run(frame, values, computation);
+        if (key == null) {
+            return result;
+        }
+        if (result instanceof Answers answers) {
+            answers.isKept =
+                    (key.isEmpty() || !answers.rows.isOnDisk()) && cache.tryPut(key, answers);
+        } else {
+            cache.tryPut(key, result);
+        }
+        return result;
+    }
+
+    private static @Nullable Object run(
+            Frame frame, @Nullable Object[] values, Computation computation) {
+        Frame invocation = frame.invoke(values);
+        try {
+            return computation.compute(invocation);
+        } finally {
+            invocation.close();
+        }
+    }
+
+    private @Nullable Object scalar(Frame frame) {
+        Operator operator = frame.operator(plan);
+        try {
+            operator.open();
+            @Nullable Object[] first = operator.next();
+            if (first == null) {
+                return null;
+            }
+            if (operator.next() != null) {
+                throw new QuorateException(
+                        ErrorCode.CARDINALITY_VIOLATION,
+                        "more than one row returned by a subquery used as an expression");
+            }
+            return first[0];
+        } finally {
+            operator.close();
+        }
+    }
+
+    private Object exists(Frame frame) {
+        Operator operator = frame.operator(plan);
+        try {
+            operator.expect(1);
+            operator.open();
+            return operator.next() != null;
+        } finally {
+            operator.close();
+        }
+    }
+
+    private Object array(Frame frame) {
+        List<@Nullable Object> elements = new ArrayList<>();
+        try (Account account = frame.run().workspace().fixed();
+                HeldRows rows = frame.run().hold(frame.operator(plan))) {
+            for (@Nullable Object[] row : rows) {
+                account.take(HeapSize.of(row[0]) + HeapSize.REFERENCE);
+                elements.add(row[0]);
+            }
+        }
+        SqlType element = subquery.query().types().getFirst();
+        return SqlArray.of(element.withTypmod(-1), elements.toArray());
+    }
+
+    /// The rows of a quantified subquery, looked up where its comparison allows.
+    private static final class Answers implements Frame.Resource {
+        private final HeldRows rows;
+        private final Account account;
+        private final Set<GroupKey> keys = new HashSet<>();
+        private boolean hasNull;
+
+        /// Whether they are asked again.
+        private boolean isKept;
+
+        /// @param account for the keys
+        Answers(HeldRows rows, SqlType @Nullable [] types, Account account) {
+            this.rows = rows;
+            this.account = account;
+            if (types == null) {
+                return;
+            }
+            for (@Nullable Object[] row : rows) {
+                if (GroupKey.hasNull(row)) {
+                    hasNull = true;
+                } else {
+                    GroupKey key = new GroupKey(types, row);
+                    if (keys.add(key)) {
+                        account.take(key.heapBytes() + HeapSize.MAP_ENTRY);
+                    }
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            rows.close();
+            account.close();
+        }
+    }
+
+    private @Nullable Object quantified(
+            Frame frame, @Nullable Object[] row, @Nullable Object[] values) {
+        @Nullable Object[] operands = Evaluator.all(left, frame, row);
+        Object answers = memo(frame, values, this::answers);
+        if (!(answers instanceof Answers found)) {
+            return null;
+        }
+        try {
+            return compareAll(frame, operands, found);
+        } finally {
+            if (!found.isKept) {
+                found.close();
+            }
+        }
+    }
+
+    private @Nullable Object compareAll(Frame frame, @Nullable Object[] operands, Answers found) {
+        boolean all = subquery.kind() == Expr.SubqueryKind.ALL;
+        if (hashTypes != null && !GroupKey.hasNull(operands)) {
+            if (found.keys.contains(new GroupKey(hashTypes, operands))) {
+                return true;
+            }
+            if (!found.hasNull) {
+                return false;
+            }
+        }
+        boolean unknown = false;
+        for (@Nullable Object[] candidate : found.rows) {
+            Cancellation.step();
+            Object outcome = compare(frame, operands, candidate);
+            if (outcome == null) {
+                unknown = true;
+            } else if ((Boolean) outcome != all) {
+                return !all;
+            }
+        }
+        return unknown ? null : all;
+    }
+
+    private Object answers(Frame frame) {
+        HeldRows rows = frame.run().hold(frame.operator(plan));
+        return new Answers(rows, hashTypes, frame.run().workspace().fixed());
+    }
+
+    /// One operand row against one row of the subquery: all columns for `=`, any for `<>`.
+    private @Nullable Object compare(
+            Frame frame, @Nullable Object[] operands, @Nullable Object[] candidate) {
+        List<Callee> comparisons = subquery.comparisons();
+        boolean any = comparisons.size() > 1 && comparisons.getFirst().isOperator("<>");
+        boolean unknown = false;
+        for (int i = 0; i < comparisons.size(); i++) {
+            Object outcome =
+                    comparisons
+                            .get(i)
+                            .implementation()
+                            .call(frame.context().call(), new Object[] {operands[i], candidate[i]});
+            if (outcome == null) {
+                unknown = true;
+            } else if ((Boolean) outcome == any) {
+                return any;
+            }
+        }
+        return unknown ? null : !any;
+    }
+
+    /// The types to hash by where it is `= ANY`; null where it must be compared row by row.
+    private static SqlType @Nullable [] hashTypes(Subquery subquery) {
+        if (subquery.kind() != Expr.SubqueryKind.ANY) {
+            return null;
+        }
+        List<SqlType> types = new ArrayList<>();
+        for (Callee comparison : subquery.comparisons()) {
+            SqlType type =
+                    Datums.commonHashType(
+                            comparison.argumentTypes().get(0), comparison.argumentTypes().get(1));
+            if (type == null || !comparison.isOperator("=")) {
+                return null;
+            }
+            types.add(type);
+        }
+        return GroupKey.types(types);
+    }
+}

@@ -1,0 +1,5 @@
+/// Compiles expressions to closures, evaluates subqueries, and folds constants.
+@NullMarked
+package io.quorate.sql.exec.expression;
+
+import org.jspecify.annotations.NullMarked;

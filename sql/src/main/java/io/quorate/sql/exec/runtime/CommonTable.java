@@ -1,0 +1,136 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a WITH query: computed once, and only as far as its readers get.
+///
+/// The leading reader pulls rows from the plan and appends them to a buffer for the others. A spilled
+/// buffer takes no more rows once it is read, so the buffer is a list of segments. Before a spilled segment
+/// is read it is filled to the size of all earlier ones, which keeps the number of files logarithmic.
+public final class CommonTable implements Frame.Resource {
+    /// Names a common table, or the working table of a recursion, in a [Frame].
+    public record Key(int id) {}
+
+    private final PlanNode plan;
+    private final Frame frame;
+    private final boolean modifiesData;
+    private final List<HeldRows> segments = new ArrayList<>();
+    private @Nullable HeldRows tail;
+    private @Nullable Operator source;
+    private @Nullable QuorateException failure;
+    private long size;
+    private boolean isComplete;
+
+    public CommonTable(PlanNode.CommonPlan table, Frame frame) {
+        this.plan = table.plan();
+        this.frame = frame;
+        this.modifiesData = table.changes();
+    }
+
+    public RowSource read() {
+        if (modifiesData) {
+            complete();
+        }
+        return new Reader();
+    }
+
+    public void complete() {
+        while (!isComplete) {
+            pull();
+        }
+    }
+
+    private @Nullable Object @Nullable [] pull() {
+        @Nullable Object[] row = isComplete ? null : compute();
+        if (row == null) {
+            isComplete = true;
+            closeSource();
+            return null;
+        }
+        HeldRows last = tail;
+        if (last == null) {
+            last = frame.run().workspace().holdRows();
+            tail = last;
+            segments.add(last);
+        }
+        last.add(row);
+        size++;
+        return row;
+    }
+
+    private @Nullable Object @Nullable [] compute() {
+        if (failure != null) {
+            throw failure;
+        }
+        Cancellation.step();
+        try {
+            Operator running = source;
+            if (running == null) {
+                running = frame.operator(plan);
+                source = running;
+                running.open();
+            }
+            return running.next();
+        } catch (QuorateException error) {
+            // A speculative reader may discard the error; the next one must not skip the row.
+            failure = error;
+            throw error;
+        }
+    }
+
+    private void sealIfSpilled() {
+        HeldRows last = tail;
+        if (last != null && last.isOnDisk()) {
+            while (!isComplete && 2 * last.size() < size) {
+                pull();
+            }
+            tail = null;
+        }
+    }
+
+    private void closeSource() {
+        Operator running = source;
+        source = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        closeSource();
+        segments.forEach(HeldRows::close);
+    }
+
+    private final class Reader implements RowSource {
+        private long position;
+        private int segment;
+        private long segmentStart;
+
+        @Override
+        public @Nullable Object @Nullable [] next() {
+            if (position == size) {
+                @Nullable Object[] row = pull();
+                position = size;
+                return row;
+            }
+            while (position - segmentStart >= segments.get(segment).size()) {
+                segmentStart += segments.get(segment++).size();
+            }
+            if (segment == segments.size() - 1) {
+                sealIfSpilled();
+            }
+            return segments.get(segment).get(position++ - segmentStart);
+        }
+
+        @Override
+        public void close() {}
+    }
+}

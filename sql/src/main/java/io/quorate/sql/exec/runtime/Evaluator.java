@@ -1,0 +1,51 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.type.ValueSize;
+import org.jspecify.annotations.Nullable;
+
+/// A compiled expression. Without state of its own: shared by all runs.
+@FunctionalInterface
+public interface Evaluator {
+    @Nullable Object evaluate(Frame frame, @Nullable Object[] row);
+
+    /// Whether a condition holds: NULL does not.
+    default boolean holds(Frame frame, @Nullable Object[] row) {
+        return Boolean.TRUE.equals(evaluate(frame, row));
+    }
+
+    @Nullable Object[] NO_ROW = new Object[0];
+
+    /// The values of all, over one row. Large ones count as statement memory while the rest is computed.
+    static @Nullable Object[] all(Evaluator[] evaluators, Frame frame, @Nullable Object[] row) {
+        @Nullable Object[] values = new Object[evaluators.length];
+        long pinnedBytes = 0;
+        long uncountedBytes = 0;
+        try {
+            for (int i = 0; i < evaluators.length; i++) {
+                values[i] = evaluators[i].evaluate(frame, row);
+                uncountedBytes += ValueSize.estimate(values[i]);
+                if (uncountedBytes >= StatementMemory.LARGE_BYTES) {
+                    StatementMemory.pin(uncountedBytes);
+                    pinnedBytes += uncountedBytes;
+                    uncountedBytes = 0;
+                }
+            }
+            return values;
+        } finally {
+            StatementMemory.unpin(pinnedBytes);
+        }
+    }
+
+    /// Evaluates while an earlier operand stays alive.
+    default @Nullable Object evaluateBeside(
+            @Nullable Object operand, Frame frame, @Nullable Object[] row) {
+        long bytes = ValueSize.estimate(operand);
+        StatementMemory.pin(bytes);
+        try {
+            return evaluate(frame, row);
+        } finally {
+            StatementMemory.unpin(bytes);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.coprocessor.PureContext;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.function.CallContext;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.txn.api.Transaction;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// What one run of a plan takes from its session.
+///
+/// @param parameters the values of `$1` and so on, of the plan's parameter types
+/// @param system what the system views look at; null where none is read
+/// @param hiddenRowNumbers numbers for rows without a primary key, unique in the transaction
+/// @param workspace where rows are held; whoever made it closes it after the run
+/// @param deferred takes the checks of deferred constraints; null where all is checked by the statement
+/// @param meter measures the run, if anyone asked for that
+/// @param stages has parts of the plan carried out by several nodes; null where all is done here
+public record ExecutionContext(
+        Transaction transaction,
+        @Nullable Object[] parameters,
+        CallContext call,
+        @Nullable SystemContext system,
+        IntSupplier hiddenRowNumbers,
+        Workspace workspace,
+        @Nullable DeferredChecks deferred,
+        @Nullable Meter meter,
+        @Nullable Stages stages) {
+    /// Of a part of a plan, where there is no session.
+    ///
+    /// @param transaction sees what the session's sees
+    public static ExecutionContext ofPart(Transaction transaction, Workspace workspace) {
+        return new ExecutionContext(
+                transaction,
+                new Object[0],
+                PureContext.INSTANCE,
+                null,
+                () -> {
+                    throw Check.unreachable("parts of plans write no rows");
+                },
+                workspace,
+                null,
+                null,
+                null);
+    }
+
+    /// Of a run that is not measured, and all done here.
+    public ExecutionContext(
+            Transaction transaction,
+            @Nullable Object[] parameters,
+            CallContext call,
+            SystemContext system,
+            IntSupplier hiddenRowNumbers,
+            Workspace workspace,
+            @Nullable DeferredChecks deferred) {
+        this(
+                transaction,
+                parameters,
+                call,
+                system,
+                hiddenRowNumbers,
+                workspace,
+                deferred,
+                null,
+                null);
+    }
+
+    public ExecutionContext withoutDeferral() {
+        return new ExecutionContext(
+                transaction,
+                parameters,
+                call,
+                system,
+                hiddenRowNumbers,
+                workspace,
+                null,
+                meter,
+                stages);
+    }
+
+    ExecutionContext withTransaction(Transaction other) {
+        return new ExecutionContext(
+                other,
+                parameters,
+                call,
+                system,
+                hiddenRowNumbers,
+                workspace,
+                deferred,
+                meter,
+                stages);
+    }
+}

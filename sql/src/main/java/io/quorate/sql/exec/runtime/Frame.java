@@ -1,0 +1,182 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.function.CallContext;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One invocation of a plan: the whole statement's, or one of a subquery's for one set of arguments.
+/// Used by one thread.
+public final class Frame {
+    /// Memory or files that are released when an invocation ends.
+    public interface Resource {
+        void close();
+    }
+
+    private final @Nullable Run run;
+    private final CallContext call;
+    private final @Nullable Frame outer;
+    private final @Nullable Object[] arguments;
+    // Looked up by key only, never walked. Most frames keep nothing.
+    private @Nullable Map<Object, Object> computed;
+    private @Nullable List<Resource> resources;
+
+    private Frame(
+            @Nullable Run run,
+            CallContext call,
+            @Nullable Frame outer,
+            @Nullable Object[] arguments) {
+        this.run = run;
+        this.call = call;
+        this.outer = outer;
+        this.arguments = arguments;
+    }
+
+    public static Frame ofStatement(Run run) {
+        return new Frame(run, run.context().call(), null, new Object[0]);
+    }
+
+    /// For expressions that look at nothing but their row, where no statement runs.
+    public static Frame ofExpressions(CallContext call) {
+        return new Frame(null, call, null, new Object[0]);
+    }
+
+    /// For a subquery invoked from this frame.
+    public Frame invoke(@Nullable Object[] newArguments) {
+        return new Frame(run, call, this, newArguments);
+    }
+
+    public Run run() {
+        return Check.present(run, "a statement runs where tables are read");
+    }
+
+    public ExecutionContext context() {
+        return run().context();
+    }
+
+    /// What functions find of their session.
+    public CallContext call() {
+        return call;
+    }
+
+    /// A new operator that runs the node in this invocation.
+    public Operator operator(PlanNode node) {
+        return run().operators().create(node, this);
+    }
+
+    /// The compiled form of an expression of the running plan. A hash lookup: tight loops keep the result.
+    public Evaluator evaluator(Scalar scalar) {
+        return run().evaluators().of(scalar);
+    }
+
+    public @Nullable Evaluator optionalEvaluator(@Nullable Scalar scalar) {
+        return scalar == null ? null : evaluator(scalar);
+    }
+
+    public Evaluator[] evaluators(List<Scalar> scalars) {
+        Evaluator[] evaluators = new Evaluator[scalars.size()];
+        for (int i = 0; i < evaluators.length; i++) {
+            evaluators[i] = evaluator(scalars.get(i));
+        }
+        return evaluators;
+    }
+
+    public @Nullable Object evaluate(Scalar scalar, @Nullable Object[] row) {
+        return evaluator(scalar).evaluate(this, row);
+    }
+
+    /// Whether an optional condition lets a row pass.
+    public boolean passes(@Nullable Scalar condition, @Nullable Object[] row) {
+        return condition == null || evaluator(condition).holds(this, row);
+    }
+
+    public @Nullable Object argument(int index) {
+        return arguments[index];
+    }
+
+    public Frame statement() {
+        return innermostWith(List.of());
+    }
+
+    /// For one round of a recursion: the same arguments, and nothing cached.
+    public Frame nextRound() {
+        return invoke(arguments);
+    }
+
+    /// The innermost frame that has one of the keys, or else the statement's.
+    public Frame innermostWith(List<?> keys) {
+        Frame frame = this;
+        while (frame.outer != null) {
+            for (Object key : keys) {
+                if (frame.own(key) != null) {
+                    return frame;
+                }
+            }
+            frame = frame.outer;
+        }
+        return frame;
+    }
+
+    /// What was put under the key in this frame or one around it.
+    public @Nullable Object find(Object key) {
+        for (Frame frame = this; frame != null; frame = frame.outer) {
+            Object found = frame.own(key);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Object own(Object key) {
+        return computed == null ? null : computed.get(key);
+    }
+
+    public void put(Object key, Object value) {
+        if (computed == null) {
+            computed = new HashMap<>();
+        }
+        computed.put(key, value);
+    }
+
+    public void remove(Object key) {
+        if (computed != null) {
+            computed.remove(key);
+        }
+    }
+
+    /// What this frame keeps under the key, made when first asked for.
+    @SuppressWarnings("unchecked")
+    public <T> T kept(Object key, Supplier<T> maker) {
+        Object found = own(key);
+        if (found == null) {
+            found = maker.get();
+            put(key, found);
+            if (found instanceof Resource resource) {
+                onClose(resource);
+            }
+        }
+        return (T) found;
+    }
+
+    public void onClose(Resource resource) {
+        if (resources == null) {
+            resources = new ArrayList<>();
+        }
+        resources.add(resource);
+    }
+
+    /// Ends the invocation.
+    public void close() {
+        if (resources != null) {
+            resources.forEach(Resource::close);
+            resources = null;
+        }
+    }
+}

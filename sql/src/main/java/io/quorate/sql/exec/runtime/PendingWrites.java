@@ -1,0 +1,185 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.region.api.KeyRange;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction whose writes wait until [#write]: a statement may change rows in several places, and all
+/// of its parts are to see the rows as they were before it.
+final class PendingWrites implements Transaction {
+    /// What a waiting write takes besides its key and value.
+    private static final long WRITE_BYTES = 160;
+
+    private final Transaction transaction;
+    private final List<Runnable> writes = new ArrayList<>();
+    // Looked up by key only; null for what goes.
+    private final Map<ByteSlice, @Nullable ByteSlice> values = new HashMap<>();
+    private boolean written;
+    private long pinnedBytes;
+
+    PendingWrites(Transaction transaction) {
+        this.transaction = transaction;
+    }
+
+    boolean isWritten(ByteSlice key) {
+        return values.containsKey(key);
+    }
+
+    /// What will stand under a key that is written; null for nothing.
+    @Nullable ByteSlice valueOf(ByteSlice key) {
+        return values.get(key);
+    }
+
+    /// Writes what waited, in the order in which it came. What comes later, from foreign keys, does not
+    /// wait.
+    void write() {
+        writes.forEach(Runnable::run);
+        writes.clear();
+        values.clear();
+        StatementMemory.unpin(pinnedBytes);
+        pinnedBytes = 0;
+        written = true;
+    }
+
+    private void later(ByteSlice key, @Nullable ByteSlice value, Runnable write) {
+        if (written) {
+            write.run();
+        } else {
+            long bytes = WRITE_BYTES + key.length() + (value == null ? 0 : value.length());
+            StatementMemory.pin(bytes);
+            pinnedBytes += bytes;
+            values.put(key, value);
+            writes.add(write);
+        }
+    }
+
+    @Override
+    public void put(ByteSlice key, ByteSlice value) {
+        later(key, value, () -> transaction.put(key, value));
+    }
+
+    @Override
+    public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
+        later(key, value, () -> transaction.insert(key, value, duplicate));
+    }
+
+    @Override
+    public void delete(ByteSlice key) {
+        later(key, null, () -> transaction.delete(key));
+    }
+
+    @Override
+    public Timestamp start() {
+        return transaction.start();
+    }
+
+    @Override
+    public Timestamp readTimestamp() {
+        return transaction.readTimestamp();
+    }
+
+    @Override
+    public <T> T beforeStatement(Supplier<T> read) {
+        return transaction.beforeStatement(read);
+    }
+
+    @Override
+    public void beginStatement() {
+        transaction.beginStatement();
+    }
+
+    @Override
+    public void restartStatement() {
+        transaction.restartStatement();
+    }
+
+    @Override
+    public @Nullable ByteSlice get(ByteSlice key) {
+        return transaction.get(key);
+    }
+
+    @Override
+    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> wanted) {
+        return transaction.getAll(wanted);
+    }
+
+    @Override
+    public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
+        return transaction.scan(range, reverse, expectedRows);
+    }
+
+    @Override
+    public @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
+        return transaction.run(ranges, program);
+    }
+
+    @Override
+    public List<LockedRow> lock(List<ByteSlice> wanted, WaitPolicy wait) {
+        return transaction.lock(wanted, wait);
+    }
+
+    @Override
+    public boolean isOptimistic() {
+        return transaction.isOptimistic();
+    }
+
+    @Override
+    public @Nullable ByteSlice lockNewest(ByteSlice key) {
+        return transaction.lockNewest(key);
+    }
+
+    @Override
+    public void endStatement() {
+        transaction.endStatement();
+    }
+
+    @Override
+    public int savepoint() {
+        return transaction.savepoint();
+    }
+
+    @Override
+    public void rollbackTo(int savepoint) {
+        transaction.rollbackTo(savepoint);
+    }
+
+    @Override
+    public boolean hasWrites() {
+        return !writes.isEmpty() || transaction.hasWrites();
+    }
+
+    @Override
+    public long keysRead() {
+        return transaction.keysRead();
+    }
+
+    @Override
+    public long requestBytes() {
+        return transaction.requestBytes();
+    }
+
+    @Override
+    public boolean hasTouched(KeyRange range) {
+        return values.keySet().stream().anyMatch(range::contains) || transaction.hasTouched(range);
+    }
+
+    @Override
+    public Timestamp commit(Supplier<Timestamp> maxCommit) {
+        return transaction.commit(maxCommit);
+    }
+
+    @Override
+    public void rollback() {
+        transaction.rollback();
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.exec.constraint.ConstraintChecks;
+import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.explain.Footprint;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.txn.api.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/// The bookkeeping of one run: what is held for it.
+public final class Run {
+
+    private final ExecutionContext context;
+    private final Evaluators evaluators;
+    private final OperatorFactory operators;
+    private final ConstraintChecks checks;
+    private final @Nullable PendingWrites pending;
+    private Transaction.@Nullable View view;
+
+    /// @param checks shared by the runs that make up one statement
+    public Run(
+            ExecutionContext context,
+            Evaluators evaluators,
+            OperatorFactory operators,
+            ConstraintChecks checks) {
+        this(context, evaluators, operators, checks, null);
+    }
+
+    private Run(
+            ExecutionContext context,
+            Evaluators evaluators,
+            OperatorFactory operators,
+            ConstraintChecks checks,
+            @Nullable PendingWrites pending) {
+        this.context = context;
+        this.evaluators = evaluators;
+        this.operators = operators;
+        this.checks = checks;
+        this.pending = pending;
+    }
+
+    /// For a statement with several changes, none of which sees what another wrote.
+    public static Run ofSeveralChanges(
+            ExecutionContext context, Evaluators evaluators, OperatorFactory operators) {
+        PendingWrites pending = new PendingWrites(context.transaction());
+        return new Run(
+                context.withTransaction(pending),
+                evaluators,
+                operators,
+                new ConstraintChecks(),
+                pending);
+    }
+
+    Evaluators evaluators() {
+        return evaluators;
+    }
+
+    OperatorFactory operators() {
+        return operators;
+    }
+
+    /// Whether another change of the same statement has written under the key.
+    public boolean isWritten(ByteSlice key) {
+        return pending != null && pending.isWritten(key);
+    }
+
+    /// What another change of the same statement has written under the key; null for nothing.
+    public @Nullable ByteSlice writtenValue(ByteSlice key) {
+        return pending == null ? null : pending.valueOf(key);
+    }
+
+    /// Whether what is written waits for the end of the statement.
+    public boolean putsWritesOff() {
+        return pending != null;
+    }
+
+    /// All changes are made: writes what waited for that.
+    public void writePending() {
+        if (pending != null) {
+            pending.write();
+        }
+    }
+
+    public void lockThrough(Transaction.View cursorView) {
+        view = cursorView;
+    }
+
+    /// Null unless the run is a cursor's.
+    public Transaction.@Nullable View view() {
+        return view;
+    }
+
+    public ExecutionContext context() {
+        return context;
+    }
+
+    /// The constraint checks that wait for the end of the statement.
+    public ConstraintChecks checks() {
+        return checks;
+    }
+
+    public Workspace workspace() {
+        return context.workspace();
+    }
+
+    /// Reads all of an operator: opens, drains and closes it.
+    public HeldRows hold(Operator operator) {
+        HeldRows held = workspace().holdRows();
+        operator.open();
+        try {
+            for (@Nullable Object[] row = operator.next(); row != null; row = operator.next()) {
+                Cancellation.step();
+                held.add(row);
+            }
+        } finally {
+            operator.close();
+        }
+        return held;
+    }
+
+    /// What a step needed, if anyone asks.
+    public void note(PlanNode node, Footprint footprint) {
+        Meter meter = context.meter();
+        if (meter != null) {
+            meter.of(node).note(footprint);
+        }
+    }
+
+    /// As [#note(PlanNode, Footprint)], for a step that held its rows in one account and one batch.
+    public void note(PlanNode node, Footprint.Kind kind, Account account) {
+        note(node, new Footprint(kind, account.peakBytes(), account.writtenBytes(), 1));
+    }
+}

@@ -1,0 +1,183 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.exec.coprocessor.FragmentResult;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.JoinKeys;
+import io.quorate.sql.exec.runtime.MeasuredOperator;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.vector.Column;
+import io.quorate.txn.api.Transaction.RowCursor;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the rows that regions chose, as a scan of the table would.
+public final class GatherOperator implements Operator {
+    /// Regions compute batches of 1,024 rows and run ahead. If fewer than this are expected, the first are read
+    /// directly.
+    private static final int PROBE_ROWS_MAX = 256;
+
+    /// How many more a probe reads where a filter may reject some.
+    private static final int PROBE_SLACK_ROWS = 32;
+
+    private final PlanNode.Gather node;
+    private final Frame frame;
+    private int expectedRows;
+    private final int width;
+    private final int[] positions;
+    private final RuntimeFilters keyFilters;
+    private @Nullable Gathering gathering;
+
+    /// Reads what the regions left to this side.
+    private @Nullable Operator scan;
+
+    private @Nullable FragmentResult rows;
+    private int row;
+
+    /// The table's first rows, while they are read directly.
+    private @Nullable RowCursor probe;
+
+    private int probeRowsLeft;
+    private int probedRows;
+    private boolean isPushedDown;
+
+    /// What neither the probe nor the regions were asked for yet.
+    private @Nullable KeyRange rest;
+
+    public GatherOperator(PlanNode.Gather node, Frame frame) {
+        this.node = node;
+        this.frame = frame;
+        width = node.scan().table().table().columns().size();
+        keyFilters = new RuntimeFilters(node);
+        positions = node.positions().stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    @Override
+    public void restrict(int slot, JoinKeys keys) {
+        int column = node.positions().indexOf(slot);
+        if (column >= 0
+                && node.limit() == null
+                && node.fragment().output() instanceof Fragment.Output.Rows given) {
+            keyFilters.add(given.slots().get(column), keys);
+        }
+    }
+
+    @Override
+    public void expect(int rows) {
+        expectedRows = rows;
+    }
+
+    @Override
+    public void open() {
+        KeyRange table = TableScanOperator.rangeOf(node.scan());
+        if (expectedRows > 0 && expectedRows <= PROBE_ROWS_MAX) {
+            probeRowsLeft = expectedRows + (node.scan().filter() == null ? 0 : PROBE_SLACK_ROWS);
+            probe = frame.context().transaction().scan(table, false, probeRowsLeft);
+        } else {
+            pushDown(table);
+        }
+    }
+
+    private void pushDown(KeyRange range) {
+        isPushedDown = true;
+        gathering = Gathering.start(node, range, keyFilters, frame);
+        if (gathering == null) {
+            Operator local = new TableScanOperator(node.scan(), range, frame);
+            Meter meter = frame.context().meter();
+            scan = meter == null ? local : new MeasuredOperator(local, meter, node.scan());
+            scan.open();
+        }
+    }
+
+    /// Null once the probe is used up; the regions then take the rest of the table.
+    private @Nullable Object @Nullable [] nextProbed(RowCursor cursor) {
+        while (probeRowsLeft > 0) {
+            KeyValue found = cursor.next();
+            if (found == null) {
+                break;
+            }
+            if (--probeRowsLeft == 0) {
+                rest =
+                        new KeyRange(
+                                found.key().successor(),
+                                TableScanOperator.rangeOf(node.scan()).end());
+            }
+            @Nullable Object[] values = TableScanOperator.decode(node.scan().table(), false, found);
+            if (frame.passes(node.scan().filter(), values)) {
+                probedRows++;
+                return values;
+            }
+        }
+        cursor.close();
+        probe = null;
+        if (rest != null) {
+            pushDown(rest);
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        @Nullable Object[] probed = probe == null ? null : nextProbed(probe);
+        if (probed != null) {
+            return probed;
+        }
+        while (true) {
+            if (rows != null && row < rows.count()) {
+                Cancellation.step();
+                return row(rows.columns(), row++);
+            }
+            if (scan != null) {
+                @Nullable Object[] found = scan.next();
+                if (found != null) {
+                    return found;
+                }
+                scan.close();
+                scan = null;
+            }
+            Gathering.Answer answer = gathering == null ? null : gathering.next();
+            if (answer == null) {
+                return null;
+            }
+            rows = answer.result();
+            row = 0;
+            if (rows == null) {
+                scan = new TableScanOperator(node.scan(), answer.range(), frame);
+                scan.open();
+            }
+        }
+    }
+
+    private @Nullable Object[] row(Column[] columns, int number) {
+        @Nullable Object[] values = new Object[width];
+        for (int i = 0; i < positions.length; i++) {
+            values[positions[i]] = columns[i].get(number);
+        }
+        return values;
+    }
+
+    @Override
+    public void close() {
+        if (probe != null) {
+            probe.close();
+            probe = null;
+        }
+        if (scan != null) {
+            scan.close();
+            scan = null;
+        }
+        if (gathering != null) {
+            gathering.close();
+            gathering = null;
+        }
+        Meter meter = frame.context().meter();
+        if (meter != null && (probedRows > 0 || !isPushedDown)) {
+            meter.probed(node, probedRows, isPushedDown);
+        }
+        rows = null;
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.exec.coprocessor.FragmentCodec;
+import io.quorate.sql.exec.coprocessor.FragmentPrograms;
+import io.quorate.sql.exec.coprocessor.FragmentResult;
+import io.quorate.sql.exec.row.RowOperators;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.type.SqlType;
+import io.quorate.txn.api.Transaction.Piece;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a [PlanNode.Gather]: asks the regions and reads their answers.
+public final class Gathering implements AutoCloseable {
+    private final PlanNode.Gather node;
+    private final RuntimeFilters keyFilters;
+    private final Frame frame;
+    private final List<SqlType> types;
+    private final ProgramCursor pieces;
+    private long keysRead;
+    private long rowsRead;
+    private long rowsGiven;
+
+    private Gathering(
+            PlanNode.Gather node,
+            RuntimeFilters keyFilters,
+            Frame frame,
+            Fragment fragment,
+            ProgramCursor pieces) {
+        this.node = node;
+        this.keyFilters = keyFilters;
+        this.frame = frame;
+        this.pieces = pieces;
+        types = fragment.givenTypes();
+    }
+
+    /// What regions are sent; null where that cannot be computed, which matters only if there are rows.
+    static @Nullable Fragment fragment(PlanNode.Gather node, Frame frame) {
+        List<Expr> arguments = arguments(node, frame);
+        return arguments == null
+                ? null
+                : node.fragment().mapExpressions(expr -> withValues(expr, arguments));
+    }
+
+    /// Null where it has to be done here: also because the transaction wrote to the table.
+    public static @Nullable Gathering start(
+            PlanNode.Gather node, KeyRange range, RuntimeFilters keyFilters, Frame frame) {
+        Fragment fragment = fragment(node, frame);
+        if (fragment == null) {
+            return null;
+        }
+        if (node.limit() != null) {
+            long limit = RowOperators.limit(node.limit(), frame);
+            long offset = RowOperators.offset(node.offset(), frame);
+            fragment = fragment.withLimit(limit + offset < 0 ? Long.MAX_VALUE : limit + offset);
+        }
+        ByteSlice code = FragmentCodec.write(fragment.withKeyFilters(keyFilters.filters()));
+        if (frame.context().meter() != null) {
+            code = FragmentPrograms.counting(code);
+        }
+        ProgramCursor pieces =
+                frame.context()
+                        .transaction()
+                        .run(List.of(range), new Program(code, fragment.isBrief()));
+        return pieces == null ? null : new Gathering(node, keyFilters, frame, fragment, pieces);
+    }
+
+    private static @Nullable List<Expr> arguments(PlanNode.Gather node, Frame frame) {
+        List<Expr> values = new ArrayList<>();
+        try {
+            for (Scalar argument : node.arguments()) {
+                Object value = frame.evaluate(argument, Evaluator.NO_ROW);
+                values.add(new Expr.Constant(value, argument.expr().type()));
+            }
+            return values;
+        } catch (QuorateException _) {
+            return null;
+        }
+    }
+
+    private static Expr withValues(Expr expr, List<Expr> arguments) {
+        return Exprs.rewrite(
+                expr,
+                each ->
+                        each instanceof Expr.Correlated argument
+                                ? arguments.get(argument.index())
+                                : each);
+    }
+
+    /// What came of some rows.
+    ///
+    /// @param result null where the region left these rows to the gateway
+    public record Answer(KeyRange range, @Nullable FragmentResult result) {}
+
+    /// The next answer in the order of keys; null after the last.
+    public @Nullable Answer next() {
+        Cancellation.check();
+        Piece piece = pieces.next();
+        if (piece == null) {
+            return null;
+        }
+        keysRead += FragmentResult.keysRead(piece.result());
+        FragmentResult result = FragmentResult.read(types, piece.result());
+        if (result != null) {
+            rowsRead += result.rowsRead();
+            rowsGiven += result.count();
+        }
+        return new Answer(piece.range(), result);
+    }
+
+    @Override
+    public void close() {
+        pieces.close();
+        Meter meter = frame.context().meter();
+        if (meter != null) {
+            meter.gathered(node, rowsRead, rowsGiven, pieces.effort());
+            meter.addKeysRead(keysRead);
+            meter.restricted(node, keyFilters.columns());
+        }
+    }
+}

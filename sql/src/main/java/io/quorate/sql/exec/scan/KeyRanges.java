@@ -1,0 +1,230 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.IndexAccess.Constraint;
+import io.quorate.sql.plan.IndexAccess.Span;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.row.KeyBracket;
+import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.row.KeyParts;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SqlArray;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Evaluates the spans of an [IndexAccess] for one outer row, and encodes them as keys.
+public final class KeyRanges {
+    /// What a key takes besides its bytes, with the range that it may become.
+    private static final long KEY_BYTES = 128;
+
+    private static final KeyRange NOTHING = new KeyRange(ByteSlice.EMPTY, ByteSlice.EMPTY);
+
+    private final TableRows rows;
+    private final Span span;
+    private final Frame frame;
+    private final @Nullable Object[] row;
+
+    /// The key parts that the constraints of one column allow.
+    ///
+    /// @param values null where all of `range` is allowed
+    private record Allowed(@Nullable Collection<ByteSlice> values, KeyRange range) {}
+
+    private KeyRanges(TableRows rows, Span span, Frame frame, @Nullable Object[] row) {
+        this.rows = rows;
+        this.span = span;
+        this.frame = frame;
+        this.row = row;
+    }
+
+    /// The keys of a point access, ascending and distinct.
+    public static List<ByteSlice> points(
+            TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
+        List<ByteSlice> keys = new ArrayList<>(1);
+        for (Span span : access.spans()) {
+            keys.addAll(new KeyRanges(rows, span, frame, row).prefixes(span.columns().size()));
+        }
+        return keys.size() <= 1 ? keys : List.copyOf(new TreeSet<>(keys));
+    }
+
+    /// The ranges of the access within one index, ascending and disjoint.
+    public static List<KeyRange> ranges(
+            TableRows rows,
+            IndexAccess access,
+            IndexDescriptor index,
+            Frame frame,
+            @Nullable Object[] row) {
+        List<KeyRange> ranges = new ArrayList<>();
+        for (Span span : access.spans()) {
+            if (span.index().equals(index)) {
+                new KeyRanges(rows, span, frame, row).addTo(ranges);
+            }
+        }
+        ranges.sort(Comparator.comparing(KeyRange::start));
+        // The ranges of one span are disjoint, and a lookup join needs them apart.
+        return access.spans().size() == 1 ? ranges : merged(ranges);
+    }
+
+    private static List<KeyRange> merged(List<KeyRange> sorted) {
+        List<KeyRange> merged = new ArrayList<>();
+        for (KeyRange range : sorted) {
+            if (merged.isEmpty() || endOf(merged.getLast()).compareTo(range.start()) < 0) {
+                merged.add(range);
+            } else if (endOf(merged.getLast()).compareTo(endOf(range)) < 0) {
+                merged.add(new KeyRange(merged.removeLast().start(), range.end()));
+            }
+        }
+        return merged;
+    }
+
+    private static ByteSlice endOf(KeyRange range) {
+        return Check.present(range.end(), "an index range has an end");
+    }
+
+    private void addTo(List<KeyRange> ranges) {
+        int last = span.columns().size() - 1;
+        List<ByteSlice> prefixes = prefixes(Math.max(0, last));
+        Allowed allowed = last < 0 ? new Allowed(null, KeyRange.ALL) : allowed(last);
+        if (allowed.values() != null) {
+            extended(prefixes, allowed.values()).forEach(key -> ranges.add(KeyRange.prefix(key)));
+        } else if (!allowed.range().isEmpty()) {
+            ByteSlice end = allowed.range().end();
+            for (ByteSlice prefix : prefixes) {
+                ranges.add(
+                        new KeyRange(
+                                prefix.concat(allowed.range().start()),
+                                end == null ? prefix.prefixEnd() : prefix.concat(end)));
+            }
+        }
+    }
+
+    /// Every combination of the values of the first columns.
+    private List<ByteSlice> prefixes(int columns) {
+        List<ByteSlice> prefixes = List.of(rows.prefix(span.index(), Evaluator.NO_ROW));
+        for (int column = 0; column < columns; column++) {
+            prefixes =
+                    extended(
+                            prefixes,
+                            Check.present(
+                                    allowed(column).values(), "leading columns are discrete"));
+        }
+        return prefixes;
+    }
+
+    private static List<ByteSlice> extended(List<ByteSlice> prefixes, Collection<ByteSlice> parts) {
+        List<ByteSlice> longer = new ArrayList<>(parts.size());
+        long bytes = 0;
+        for (ByteSlice prefix : prefixes) {
+            for (ByteSlice part : parts) {
+                Cancellation.step();
+                bytes += KEY_BYTES + prefix.length() + part.length();
+                StatementMemory.need(bytes);
+                longer.add(prefix.concat(part));
+            }
+        }
+        return longer;
+    }
+
+    private Allowed allowed(int column) {
+        Set<ByteSlice> values = null;
+        KeyRange range = KeyRange.ALL;
+        for (Constraint constraint : span.columns().get(column)) {
+            if (!constraint.comparison().isDiscrete()) {
+                range = range.intersect(notNull(column)).intersect(bound(column, constraint));
+            } else if (values == null) {
+                values = values(column, constraint);
+            } else {
+                values.retainAll(values(column, constraint));
+            }
+        }
+        if (values != null && !range.equals(KeyRange.ALL)) {
+            values.removeIf(Predicate.not(range::contains));
+        }
+        return new Allowed(values, range);
+    }
+
+    /// Without a gap for NULL, the ranges of a row comparison touch and become one.
+    private KeyRange notNull(int column) {
+        return rows.table().primary().columnIds().contains(span.index().columnIds().get(column))
+                ? KeyRange.ALL
+                : KeyParts.NOT_NULL;
+    }
+
+    private Set<ByteSlice> values(int column, Constraint constraint) {
+        Set<ByteSlice> parts = new TreeSet<>();
+        if (constraint.comparison() == KeyComparison.IS_NULL) {
+            parts.add(part(column, null));
+        }
+        for (Scalar operand : constraint.operands()) {
+            Object value = frame.evaluate(operand, row);
+            if (constraint.comparison() == KeyComparison.ELEMENT
+                    && value instanceof SqlArray array) {
+                for (int i = 0; i < array.size(); i++) {
+                    Cancellation.step();
+                    StatementMemory.need(KEY_BYTES * parts.size());
+                    addEqual(column, constraint, array.get(i), parts);
+                }
+            } else {
+                addEqual(column, constraint, value, parts);
+            }
+        }
+        return parts;
+    }
+
+    private void addEqual(
+            int column, Constraint constraint, @Nullable Object operand, Set<ByteSlice> parts) {
+        Object value = operand == null ? null : bracket(column, constraint, operand).equal();
+        if (value != null) {
+            parts.add(part(column, value));
+        }
+    }
+
+    private KeyRange bound(int column, Constraint constraint) {
+        KeyComparison comparison = constraint.comparison();
+        if (comparison == KeyComparison.NOT_NULL) {
+            return KeyRange.ALL;
+        }
+        Object operand = frame.evaluate(constraint.operands().getFirst(), row);
+        if (operand == null) {
+            return NOTHING;
+        }
+        boolean lower = comparison == KeyComparison.GREATER || comparison == KeyComparison.AT_LEAST;
+        boolean inclusive =
+                comparison == KeyComparison.AT_MOST || comparison == KeyComparison.AT_LEAST;
+        KeyBracket bracket = bracket(column, constraint, operand);
+        Object value = lower == inclusive ? bracket.ceiling() : bracket.floor();
+        if (value == null) {
+            return inclusive ? NOTHING : KeyRange.ALL;
+        }
+        KeyRange equal = KeyRange.prefix(part(column, value));
+        return lower != span.index().orders().get(column).descending()
+                ? new KeyRange(inclusive ? equal.start() : endOf(equal), null)
+                : new KeyRange(ByteSlice.EMPTY, inclusive ? equal.end() : equal.start());
+    }
+
+    private KeyBracket bracket(int column, Constraint constraint, Object operand) {
+        return KeyBracket.of(
+                rows.typeOf(span.index(), column),
+                constraint.type(),
+                operand,
+                () -> frame.call().format().zone());
+    }
+
+    private ByteSlice part(int column, @Nullable Object value) {
+        return KeyParts.of(
+                rows.typeOf(span.index(), column), span.index().orders().get(column), value);
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.plan.Fragment;
+import io.quorate.sql.plan.PlanNode;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the rows that other nodes made of a part of the plan. Where they cannot, it is carried out here
+/// from its beginning, and meets the right error, if there is one.
+public final class StagedOperator implements Operator {
+    private final PlanNode.Staged node;
+    private final Frame frame;
+    private @Nullable RowSource rows;
+    private @Nullable Operator instead;
+
+    public StagedOperator(PlanNode.Staged node, Frame frame) {
+        this.node = node;
+        this.frame = frame;
+    }
+
+    @Override
+    public void open() {
+        ExecutionContext context = frame.context();
+        Stages stages = context.stages();
+        // The other nodes do not know what the transaction wrote.
+        if (stages != null && !context.transaction().hasWrites()) {
+            rows = stages.run(node, new Gateway(), context);
+        }
+        if (rows == null) {
+            instead = frame.operator(node.input());
+            instead.open();
+        }
+    }
+
+    private final class Gateway implements Stages.Gateway {
+        @Override
+        public @Nullable Fragment fragment(PlanNode.Gather gather) {
+            return Gathering.fragment(gather, frame);
+        }
+
+        @Override
+        public RowSource rows(PlanNode step) {
+            Operator operator = frame.operator(step);
+            operator.open();
+            return new RowSource() {
+                @Override
+                public @Nullable Object @Nullable [] next() {
+                    return operator.next();
+                }
+
+                @Override
+                public void close() {
+                    operator.close();
+                }
+            };
+        }
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        Cancellation.step();
+        return instead != null ? instead.next() : rows == null ? null : rows.next();
+    }
+
+    @Override
+    public void close() {
+        if (instead != null) {
+            instead.close();
+            instead = null;
+        }
+        if (rows != null) {
+            rows.close();
+            rows = null;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
+import io.quorate.txn.api.Transaction.RowCursor;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a table in the order of its keys.
+public final class TableScanOperator implements Operator {
+    private final PlanNode.TableScan node;
+    private final KeyRange range;
+    private final Frame frame;
+    private final @Nullable Evaluator filter;
+    private int expectedRows;
+    private @Nullable RowCursor cursor;
+
+    public TableScanOperator(PlanNode.TableScan node, Frame frame) {
+        this(node, rangeOf(node), frame);
+    }
+
+    /// Reads part of the table.
+    TableScanOperator(PlanNode.TableScan node, KeyRange range, Frame frame) {
+        this.node = node;
+        this.range = range;
+        this.frame = frame;
+        this.filter = frame.optionalEvaluator(node.filter());
+    }
+
+    public static KeyRange rangeOf(PlanNode.TableScan node) {
+        TableDescriptor table = node.table().table();
+        return Keys.ofIndex(table, table.primary());
+    }
+
+    @Override
+    public void expect(int rows) {
+        expectedRows = rows;
+    }
+
+    @Override
+    public void open() {
+        cursor = frame.context().transaction().scan(range, false, expectedRows);
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        RowCursor open = cursor;
+        if (open == null) {
+            return null;
+        }
+        for (KeyValue found = open.next(); found != null; found = open.next()) {
+            Cancellation.step();
+            @Nullable Object[] row = decode(node.table(), node.withKey(), found);
+            if (filter == null || filter.holds(frame, row)) {
+                return row;
+            }
+        }
+        return null;
+    }
+
+    /// The row of a table, followed by its key if asked for.
+    public static @Nullable Object[] decode(TableRows table, boolean withKey, KeyValue found) {
+        @Nullable Object[] row = table.decode(found.key(), found.value());
+        if (!withKey) {
+            return row;
+        }
+        @Nullable Object[] wider = Arrays.copyOf(row, row.length + 1);
+        wider[row.length] = found.key();
+        return wider;
+    }
+
+    @Override
+    public void close() {
+        RowCursor open = cursor;
+        cursor = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorate.sql.exec.spill;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.json.Json;
+import io.quorate.sql.type.BitString;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.ZonedTime;
+import io.quorate.sql.type.network.Inet;
+import io.quorate.sql.type.numeric.Numeric;
+import io.quorate.sql.type.value.Multirange;
+import io.quorate.sql.type.value.Range;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// How many bytes values take on the heap of a 64-bit JVM with compressed references. Values that
+/// several rows share count for each.
+public final class HeapSize {
+    /// What an entry of a hash map costs beside its key and value, with its part of the table.
+    public static final int MAP_ENTRY = 48;
+
+    private static final int ARRAY = 16;
+    public static final int REFERENCE = 4;
+    private static final int BOX = 16;
+    private static final int SMALL_OBJECT = 24;
+    private static final int DECIMAL = 40;
+    private static final int BIG_INTEGER = 40;
+
+    /// Digits beyond which a decimal keeps them in an integer of any size.
+    private static final int COMPACT_DIGITS = 18;
+
+    private static final int SAMPLED_CHARACTERS = 256;
+
+    private HeapSize() {}
+
+    /// An array of references, without what they lead to.
+    public static long ofArray(int length) {
+        return aligned(ARRAY + (long) REFERENCE * length);
+    }
+
+    public static long of(@Nullable Object[] row) {
+        long bytes = ofArray(row.length);
+        for (Object value : row) {
+            bytes += of(value);
+        }
+        return bytes;
+    }
+
+    public static long of(@Nullable Object value) {
+        return switch (value) {
+            case null -> 0;
+            // The JVM keeps the small ones.
+            case Long number -> number >= -128 && number <= 127 ? 0 : BOX + 8;
+            case String text -> SMALL_OBJECT + ofText(text);
+            case Boolean _ -> 0;
+            case Double _ -> BOX + 8;
+            case Float _ -> BOX;
+            case Numeric number -> of(number);
+            case ByteSlice bytes -> SMALL_OBJECT + aligned(ARRAY + (long) bytes.length());
+            case UUID _ -> BOX + 16;
+            case Interval _ -> BOX + 16;
+            case BitString bits -> SMALL_OBJECT + aligned(ARRAY + (long) bits.length() / Byte.SIZE);
+            case ZonedTime _ -> BOX + 16;
+            case SqlArray array -> of(array);
+            case TypedDatum field -> SMALL_OBJECT + of(field.value());
+            case Json json -> ofJson(json);
+            case Inet _ -> BOX + 24;
+            case Multirange multirange -> SMALL_OBJECT + ofList(multirange.ranges());
+            case Range range ->
+                    2 * (BOX + SMALL_OBJECT)
+                            + of(range.lower().value())
+                            + of(range.upper().value());
+            case List<?> list -> ofList(list);
+            default -> SMALL_OBJECT;
+        };
+    }
+
+    /// One byte per character, or two where one of them is not Latin. A long text is sampled.
+    private static long ofText(String text) {
+        int length = text.length();
+        int stride = 1 + length / SAMPLED_CHARACTERS;
+        for (int i = 0; i < length; i += stride) {
+            if (text.charAt(i) > 0xff) {
+                return aligned(ARRAY + 2L * length);
+            }
+        }
+        return aligned(ARRAY + (long) length);
+    }
+
+    private static long of(Numeric number) {
+        if (!number.isFinite()) {
+            return 0;
+        }
+        return SMALL_OBJECT + of(number.toBigDecimal());
+    }
+
+    private static long of(BigDecimal decimal) {
+        int digits = decimal.precision();
+        // Ten digits need a little more than four bytes.
+        return digits <= COMPACT_DIGITS
+                ? DECIMAL
+                : DECIMAL + BIG_INTEGER + aligned(ARRAY + digits * 5L / 12 + 4);
+    }
+
+    private static long of(SqlArray array) {
+        long bytes = SMALL_OBJECT + 2 * SMALL_OBJECT + ofArray(array.size());
+        for (int i = 0; i < array.size(); i++) {
+            bytes += of(array.get(i));
+        }
+        return bytes;
+    }
+
+    private static long ofList(List<?> list) {
+        long bytes = SMALL_OBJECT + ofArray(list.size());
+        for (Object each : list) {
+            bytes += of(each);
+        }
+        return bytes;
+    }
+
+    private static long ofJson(Json json) {
+        return switch (json) {
+            case Json.Null _, Json.Bool _ -> 0;
+            case Json.Number number -> BOX + of(number.value());
+            case Json.Text text -> BOX + of(text.value());
+            case Json.Array array -> BOX + ofList(array.elements());
+            case Json.Object object -> {
+                long bytes = BOX + 64;
+                for (Map.Entry<String, Json> member : object.members().entrySet()) {
+                    bytes += MAP_ENTRY + of(member.getKey()) + ofJson(member.getValue());
+                }
+                yield bytes;
+            }
+        };
+    }
+
+    private static long aligned(long bytes) {
+        return (bytes + 7) & ~7L;
+    }
+}

@@ -1,0 +1,13 @@
+package io.quorate.sql.exec.spill;
+
+import org.jspecify.annotations.Nullable;
+
+/// Rows one after the other.
+public interface RowSource extends AutoCloseable {
+    /// Null after the last.
+    @Nullable Object @Nullable [] next();
+
+    /// May be called again.
+    @Override
+    void close();
+}

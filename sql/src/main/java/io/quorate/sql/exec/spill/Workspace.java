@@ -1,0 +1,168 @@
+package io.quorate.sql.exec.spill;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// What one query holds, in memory and on disk. For one thread.
+///
+/// The quota binds what can go to disk and what cannot each by itself. Steps that can go to disk get
+/// memory as they ask for it, up to the quota; but a small part ([#FLOOR_PARTS]) is each one's own, or a
+/// step that begins after another took everything could not even work from disk. So a query with `n`
+/// such steps at the same time holds at most `1 + n / 32` times its quota.
+public final class Workspace implements AutoCloseable {
+    private static final int FLOOR_PARTS = 32;
+
+    /// Memory is taken from the query in such parts of its quota, not byte by byte.
+    private static final int GRANT_PARTS = 256;
+
+    private static final int BLOCK_PARTS = 2048;
+    private static final int BLOCK_BYTES_MIN = 1024;
+    private static final int BLOCK_BYTES_MAX = 64 * 1024;
+
+    private final NodeMemory node;
+    private final TemporaryFiles files;
+    private final long quotaBytes;
+    private final long spillableBytesMax;
+    private final long fixedBytesMax;
+    private final Set<Account> accounts = new LinkedHashSet<>();
+    private long spillableBytes;
+    private long fixedBytes;
+
+    /// @param quotaBytes `work_mem`
+    public Workspace(NodeMemory node, TemporaryFiles files, long quotaBytes) {
+        this.node = node;
+        this.files = files;
+        this.quotaBytes = quotaBytes;
+        this.spillableBytesMax = Math.min(quotaBytes, node.queryBytesMax(true));
+        this.fixedBytesMax = Math.min(quotaBytes, node.queryBytesMax(false));
+    }
+
+    /// For a step that goes on from disk where there is no more memory.
+    public Account spillable() {
+        return open(true);
+    }
+
+    /// For what has no other place than memory.
+    public Account fixed() {
+        return open(false);
+    }
+
+    private Account open(boolean isSpillable) {
+        Account account = new Account(this, isSpillable);
+        accounts.add(account);
+        return account;
+    }
+
+    /// Rows to keep in order.
+    public HeldRows holdRows() {
+        return new HeldRows(spillable());
+    }
+
+    /// Grants a little more than is asked for, if it can.
+    ///
+    /// @return the bytes granted; 0 for no
+    long tryGrant(Account account, long bytes) {
+        if (!account.isSpillable()) {
+            boolean fits =
+                    fixedBytes + bytes <= fixedBytesMax && node.tryTake(bytes, fixedBytes, false);
+            return fits ? grantedFixed(bytes) : 0;
+        }
+        long generous = Math.max(bytes, spillableBytesMax / GRANT_PARTS);
+        for (long wanted : new long[] {generous, bytes}) {
+            boolean fits = spillableBytes + wanted <= spillableBytesMax;
+            if (fits && node.tryTake(wanted, spillableBytes, true)) {
+                return granted(wanted);
+            }
+        }
+        if (account.grantedBytes() + bytes <= spillableBytesMax / FLOOR_PARTS) {
+            return grant(bytes);
+        }
+        return 0;
+    }
+
+    /// Grants what a step needs to get on at all, unless the total memory limit is reached (53200).
+    long grant(long bytes) {
+        node.take(bytes, spillableBytes);
+        return granted(bytes);
+    }
+
+    private long granted(long bytes) {
+        spillableBytes += bytes;
+        files.noteHeld(spillableBytes + fixedBytes);
+        return bytes;
+    }
+
+    /// Grants memory to what cannot go to disk, or throws 53200.
+    long grantFixed(long bytes) {
+        if (fixedBytes + bytes > fixedBytesMax) {
+            throw new QuorateException(
+                            ErrorCode.OUT_OF_MEMORY,
+                            "the query needs more than "
+                                    + fixedBytesMax / 1024
+                                    + " kB of memory for what cannot go to disk")
+                    .withDetail(
+                            "Single values, such as what array_agg makes, and the results of"
+                                    + " subqueries in expressions have to be in memory.")
+                    .withHint(
+                            fixedBytesMax < quotaBytes
+                                    ? "Ask for fewer rows at once, or give the node more memory."
+                                    : "Ask for fewer rows at once, or increase work_mem.");
+        }
+        if (!node.tryTake(bytes, fixedBytes, false)) {
+            throw new QuorateException(
+                            ErrorCode.OUT_OF_MEMORY,
+                            "the node's memory for queries is used up by those that run now")
+                    .withHint("Run the query again when others are done.");
+        }
+        return grantedFixed(bytes);
+    }
+
+    private long grantedFixed(long bytes) {
+        fixedBytes += bytes;
+        files.noteHeld(spillableBytes + fixedBytes);
+        return bytes;
+    }
+
+    void giveBack(long bytes, boolean isSpillable) {
+        node.giveBack(bytes, isSpillable);
+        if (isSpillable) {
+            spillableBytes -= bytes;
+        } else {
+            fixedBytes -= bytes;
+        }
+    }
+
+    void closed(Account account) {
+        accounts.remove(account);
+    }
+
+    /// What it was made with.
+    public long quotaBytes() {
+        return quotaBytes;
+    }
+
+    TemporaryFiles files() {
+        return files;
+    }
+
+    /// What is written to and read from files at once.
+    int blockBytes() {
+        return Math.clamp(spillableBytesMax / BLOCK_PARTS, BLOCK_BYTES_MIN, BLOCK_BYTES_MAX);
+    }
+
+    /// How many runs may be read at the same time.
+    int runsMax() {
+        return (int) Math.max(16, spillableBytesMax / 8 / blockBytes());
+    }
+
+    /// Gives everything back and deletes all files, whatever the steps have left behind.
+    @Override
+    public void close() {
+        List<Account> left = new ArrayList<>(accounts);
+        left.forEach(Account::close);
+    }
+}

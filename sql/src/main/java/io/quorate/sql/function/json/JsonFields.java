@@ -1,0 +1,168 @@
+package io.quorate.sql.function.json;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.registry.Args;
+import io.quorate.sql.function.registry.FunctionErrors;
+import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.json.JsonFormat;
+import io.quorate.sql.json.JsonPiece;
+import io.quorate.sql.json.JsonValues;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `json_to_record` and its kin: objects whose members become columns that the query defines. The
+/// functions answer objects; what takes a column out of them is [#field].
+public final class JsonFields {
+    private JsonFields() {}
+
+    public static void register(Registry registry) {
+        registry.function("json_to_record", (c, a) -> object(JsonPiece.parse(Args.textAt(a, 0))));
+        registry.function("jsonb_to_record", (c, a) -> object(pieceOf(a)));
+        registry.function(
+                "json_to_recordset",
+                (c, a) -> {
+                    if (a[0] == null) {
+                        return null;
+                    }
+                    JsonPiece json = JsonPiece.parse(Args.textAt(a, 0));
+                    String what = json instanceof JsonPiece.Scalar ? "a scalar" : "an object";
+                    return objects(json, "json_to_recordset", what);
+                });
+        registry.function(
+                "jsonb_to_recordset",
+                (c, a) ->
+                        a[0] == null
+                                ? null
+                                : objects(pieceOf(a), "jsonb_to_recordset", "a non-array"));
+    }
+
+    private static JsonPiece pieceOf(@Nullable Object[] a) {
+        return JsonPiece.parse(JsonFormat.format(JsonFunctions.jsonAt(a, 0)));
+    }
+
+    private static JsonPiece object(JsonPiece json) {
+        if (json instanceof JsonPiece.Object) {
+            return json;
+        }
+        throw FunctionErrors.invalidParameter(
+                "cannot call populate_composite on "
+                        + (json instanceof JsonPiece.Array ? "an array" : "a scalar"));
+    }
+
+    private static Iterator<?> objects(JsonPiece json, String function, String otherwise) {
+        if (!(json instanceof JsonPiece.Array array)) {
+            throw FunctionErrors.invalidParameter("cannot call " + function + " on " + otherwise);
+        }
+        for (JsonPiece element : array.elements()) {
+            if (!(element instanceof JsonPiece.Object)) {
+                throw FunctionErrors.invalidParameter(
+                        "argument of " + function + " must be an array of objects");
+            }
+        }
+        return array.elements().iterator();
+    }
+
+    /// Takes one member out of an object and makes a value of the type of it; null where there is
+    /// no such member.
+    public static Implementation field(String name, SqlType type) {
+        return (context, arguments) -> {
+            JsonPiece value =
+                    arguments[0] instanceof JsonPiece.Object object ? object.get(name) : null;
+            return value == null || value.isNull()
+                    ? null
+                    : new Conversion(name, context.format()).value(value, type);
+        };
+    }
+
+    /// @param key of the member, for the hints of errors
+    private record Conversion(String key, SessionFormat format) {
+        Object value(JsonPiece json, SqlType type) {
+            String string = json instanceof JsonPiece.Scalar scalar ? scalar.string() : null;
+            return switch (type.kind()) {
+                case JSON -> json.text();
+                case JSONB -> JsonValues.parse(json.text());
+                case ARRAY -> string == null ? array(json, type) : read(type, string);
+                default -> read(type, string == null ? json.text() : string);
+            };
+        }
+
+        private Object read(SqlType type, String text) {
+            return TypeText.decode(type, text, format);
+        }
+
+        private SqlArray array(JsonPiece json, SqlType type) {
+            int[] lengths = new int[depth(json)];
+            Arrays.fill(lengths, -1);
+            if (lengths.length == 0) {
+                throw expectedArray("the value of key \"" + key + "\"");
+            }
+            SqlType elementType =
+                    Check.present(type.elementWithTypmod(), "array types have elements");
+            List<@Nullable Object> elements = new ArrayList<>();
+            collect(json, elementType, "", 0, lengths, elements);
+            SqlType plain = elementType.withTypmod(-1);
+            if (elements.isEmpty()) {
+                return SqlArray.empty(plain);
+            }
+            int[] lows = new int[lengths.length];
+            Arrays.fill(lows, 1);
+            return new SqlArray(plain, lengths, lows, elements.toArray());
+        }
+
+        /// The number of dimensions, as the first elements show it.
+        private static int depth(JsonPiece json) {
+            int depth = 0;
+            JsonPiece at = json;
+            while (at instanceof JsonPiece.Array array) {
+                depth++;
+                at = array.elements().isEmpty() ? null : array.elements().getFirst();
+            }
+            return depth;
+        }
+
+        private void collect(
+                JsonPiece json,
+                SqlType type,
+                String subscripts,
+                int dimension,
+                int[] lengths,
+                List<@Nullable Object> elements) {
+            if (dimension == lengths.length) {
+                elements.add(json.isNull() ? null : value(json, type));
+                return;
+            }
+            if (!(json instanceof JsonPiece.Array array)) {
+                throw expectedArray("the array element " + subscripts + " of key \"" + key + "\"");
+            }
+            int length = array.elements().size();
+            if (lengths[dimension] >= 0 && lengths[dimension] != length) {
+                throw new QuorateException(
+                                ErrorCode.INVALID_TEXT_REPRESENTATION, "malformed JSON array")
+                        .withDetail(
+                                "Multidimensional arrays must have sub-arrays with matching"
+                                        + " dimensions.");
+            }
+            lengths[dimension] = length;
+            for (int i = 0; i < length; i++) {
+                String inner = subscripts + "[" + i + "]";
+                collect(array.elements().get(i), type, inner, dimension + 1, lengths, elements);
+            }
+        }
+
+        private static QuorateException expectedArray(String place) {
+            return new QuorateException(
+                            ErrorCode.INVALID_TEXT_REPRESENTATION, "expected JSON array")
+                    .withHint("See " + place + ".");
+        }
+    }
+}

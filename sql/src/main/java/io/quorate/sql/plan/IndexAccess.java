@@ -1,0 +1,56 @@
+package io.quorate.sql.plan;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.row.KeyComparison;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Which index entries a scan reads, and in which direction.
+///
+/// @param index whose order the rows have; the primary one for a union
+/// @param spans may overlap; each row is returned once
+/// @param conditions the conjuncts that the spans come from
+/// @param implied the predicate of a partial index
+public record IndexAccess(
+        IndexDescriptor index,
+        Kind kind,
+        List<Span> spans,
+        boolean reverse,
+        List<Expr> conditions,
+        List<Expr> implied) {
+    public enum Kind {
+        /// Whole keys of a unique index.
+        POINTS,
+        RANGES,
+        /// Ranges of several indexes.
+        UNION
+    }
+
+    /// @param columns the constraints on each leading column; every column but the last has a discrete one
+    public record Span(IndexDescriptor index, List<List<Constraint>> columns) {}
+
+    /// @param type of the operands, or of the array's elements
+    public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
+
+    public boolean isPoint() {
+        return kind == Kind.POINTS;
+    }
+
+    public List<IndexDescriptor> indexes() {
+        return spans.stream().map(Span::index).distinct().toList();
+    }
+
+    public String indexNames() {
+        return indexes().stream().map(IndexDescriptor::name).collect(Collectors.joining(", "));
+    }
+
+    /// Whether the ranges for any two sets of operands are the same or disjoint.
+    public boolean isPrefixLookup() {
+        return spans.size() == 1
+                && spans.getFirst().columns().stream()
+                        .allMatch(column ->
+                                column.stream().anyMatch(each -> each.comparison().isDiscrete()));
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.sql.plan;
+
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.TableAccess;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// How a statement is executed, as immutable data. Valid for the schema version it was planned for.
+public record PhysicalPlan(
+        Kind kind,
+        PlanNode root,
+        boolean returnsRows,
+        boolean locks,
+        List<OutputColumn> columns,
+        List<SqlType> parameterTypes,
+        TableAccess access) {
+
+    /// The first word of the command tag.
+    public enum Kind {
+        SELECT,
+        INSERT,
+        UPDATE,
+        DELETE,
+        MERGE
+    }
+
+    /// Whether it needs a transaction that may write.
+    public boolean writes() {
+        return kind != Kind.SELECT || locks;
+    }
+
+    /// The tables it writes to, and those whose rows foreign keys make it look at: none of them may
+    /// change its definition until the transaction is over.
+    public List<TableDescriptor> changedTables() {
+        return changedTables(root);
+    }
+
+    private static List<TableDescriptor> changedTables(PlanNode node) {
+        return switch (node) {
+            case PlanNode.Insert insert -> insert.table().keys().reached();
+            case PlanNode.Update update -> update.table().keys().reached();
+            case PlanNode.Delete delete -> delete.table().keys().reached();
+            case PlanNode.Merge merge -> merge.table().keys().reached();
+            case PlanNode.With with -> {
+                List<TableDescriptor> all = new ArrayList<>(changedTables(with.body()));
+                with.tables().forEach(table -> all.addAll(changedTables(table.plan())));
+                yield all;
+            }
+            default -> List.of();
+        };
+    }
+
+    /// Whether another plan would be better for other parameters.
+    public boolean dependsOnValues() {
+        return ValueDependence.in(root);
+    }
+
+    /// Whether another plan of the same statement takes the same steps by the same indexes: then nothing is
+    /// lost where one of them knows the values and the other does not.
+    public boolean isLike(PhysicalPlan other) {
+        return isLike(root, other.root);
+    }
+
+    private static boolean isLike(PlanNode one, PlanNode other) {
+        List<PlanNode> inputs = partsOf(one);
+        List<PlanNode> others = partsOf(other);
+        boolean alike =
+                one.getClass() == other.getClass()
+                        && Objects.equals(indexOf(one), indexOf(other))
+                        && inputs.size() == others.size();
+        for (int i = 0; alike && i < inputs.size(); i++) {
+            alike = isLike(inputs.get(i), others.get(i));
+        }
+        return alike;
+    }
+
+    /// Its inputs, and the common tables of a WITH.
+    public static List<PlanNode> partsOf(PlanNode node) {
+        if (!(node instanceof PlanNode.With with)) {
+            return node.inputs();
+        }
+        List<PlanNode> parts = new ArrayList<>(node.inputs());
+        with.tables().forEach(table -> parts.add(table.plan()));
+        return parts;
+    }
+
+    private static @Nullable String indexOf(PlanNode node) {
+        return switch (node) {
+            case PlanNode.IndexScan scan -> scan.access().indexNames();
+            case PlanNode.LookupJoin join -> join.access().indexNames();
+            default -> null;
+        };
+    }
+
+    /// Whether a part of it changes rows that other parts may read.
+    public boolean changesInWith() {
+        return root instanceof PlanNode.With with && with.changes();
+    }
+}

@@ -1,0 +1,374 @@
+package io.quorate.sql.plan;
+
+import io.quorate.sql.algebra.AggregateCall;
+import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.GroupingSets;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.algebra.Rel.LockTarget;
+import io.quorate.sql.algebra.Rel.SetKind;
+import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.algebra.WindowCall;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One step of a plan. Its rows are arrays; [#rows] is how many the planner expects.
+public sealed interface PlanNode {
+    double rows();
+
+    List<PlanNode> inputs();
+
+    /// A step that reads no other.
+    sealed interface Leaf extends PlanNode {
+        @Override
+        default List<PlanNode> inputs() {
+            return List.of();
+        }
+    }
+
+    /// A step over one other.
+    sealed interface Single extends PlanNode {
+        PlanNode input();
+
+        @Override
+        default List<PlanNode> inputs() {
+            return List.of(input());
+        }
+    }
+
+    /// Every row of a table.
+    ///
+    /// @param withKey whether the row's key follows its columns
+    record TableScan(
+            TableRows table, String alias, boolean withKey, @Nullable Scalar filter, double rows)
+            implements Leaf {}
+
+    /// The rows of a table that an index leads to.
+    record IndexScan(
+            TableRows table,
+            String alias,
+            boolean withKey,
+            IndexAccess access,
+            @Nullable Scalar filter,
+            double rows)
+            implements Leaf {
+        /// Whether the entries tell all, and no row is looked up.
+        public boolean isIndexOnly() {
+            return !withKey && !access.index().primary() && table.isCoveredBy(access.index());
+        }
+    }
+
+    record ViewScan(SystemView view, String alias, @Nullable Scalar filter, double rows)
+            implements Leaf {}
+
+    record Values(List<List<Scalar>> tuples, List<SqlType> types, double rows) implements Leaf {}
+
+    record FunctionScan(String alias, List<Scalar> calls, boolean ordinality, double rows)
+            implements Leaf {}
+
+    record Project(PlanNode input, List<Scalar> expressions, double rows) implements Single {}
+
+    record ProjectSet(PlanNode input, List<Scalar> expressions, double rows) implements Single {}
+
+    record Filter(PlanNode input, Scalar condition, double rows) implements Single {}
+
+    /// @param leftKeys and `rightKeys`: equal by pairs, as values of `keyTypes`; NULL is equal to nothing
+    /// @param residual over both rows; null for none
+    record HashJoin(
+            JoinKind kind,
+            PlanNode left,
+            PlanNode right,
+            List<Scalar> leftKeys,
+            List<Scalar> rightKeys,
+            List<SqlType> keyTypes,
+            @Nullable Scalar residual,
+            int leftWidth,
+            int rightWidth,
+            double rows)
+            implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(left, right);
+        }
+    }
+
+    /// @param condition over both rows; null for none
+    record NestedLoop(
+            JoinKind kind,
+            PlanNode left,
+            PlanNode right,
+            @Nullable Scalar condition,
+            int leftWidth,
+            int rightWidth,
+            double rows)
+            implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(left, right);
+        }
+    }
+
+    /// A join that looks up the rows of a table by values of the left row, for many left rows at once.
+    /// INNER, LEFT, SEMI or ANTI.
+    ///
+    /// @param access its values stand over the left row
+    /// @param filter over the table's row alone; null for none
+    /// @param residual over both rows; null for none
+    record LookupJoin(
+            JoinKind kind,
+            PlanNode input,
+            TableRows table,
+            String alias,
+            boolean withKey,
+            IndexAccess access,
+            @Nullable Scalar filter,
+            @Nullable Scalar residual,
+            double rows)
+            implements Single {
+        /// As [IndexScan#isIndexOnly].
+        public boolean isIndexOnly() {
+            return !withKey && !access.index().primary() && table.isCoveredBy(access.index());
+        }
+    }
+
+    /// A join whose right side runs once per left row.
+    record LateralJoin(
+            JoinKind kind,
+            PlanNode left,
+            PlanNode right,
+            List<Scalar> arguments,
+            @Nullable Scalar condition,
+            int rightWidth,
+            double rows)
+            implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(left, right);
+        }
+    }
+
+    record Aggregate(
+            PlanNode input,
+            List<Scalar> groups,
+            List<GroupedCall> calls,
+            GroupingSets sets,
+            double rows)
+            implements Single {}
+
+    /// An aggregate with its compiled operands.
+    record GroupedCall(
+            AggregateCall call,
+            List<Scalar> arguments,
+            List<Scalar> orderKeys,
+            @Nullable Scalar filter) {}
+
+    /// What the regions of a table make of its rows, in the order of its keys.
+    ///
+    /// @param part what they do, for EXPLAIN
+    /// @param scan what is done instead where they cannot: the rows that `part` begins with
+    /// @param fragment what they are sent, once `arguments` have values, which it has as [io.quorate.sql.algebra.Expr.Correlated]
+    /// @param arguments without a row
+    /// @param positions in the rows of `scan` of the columns that they give; empty for groups
+    /// @param limit how many rows are wanted behind `offset`; null for all
+    record Gather(
+            PlanNode part,
+            TableScan scan,
+            Fragment fragment,
+            List<Scalar> arguments,
+            List<Integer> positions,
+            @Nullable Scalar limit,
+            @Nullable Scalar offset,
+            double rows)
+            implements Single {
+        @Override
+        public PlanNode input() {
+            return part;
+        }
+    }
+
+    /// An aggregate as each region computes it of its own rows; it only runs there.
+    record PartialAggregate(Aggregate aggregate, double rows) implements Single {
+        @Override
+        public PlanNode input() {
+            return aggregate.input();
+        }
+    }
+
+    /// Puts together what regions computed.
+    ///
+    /// @param aggregate the whole, for where they cannot, or it is of no use
+    record FinalAggregate(Aggregate aggregate, Gather input, double rows) implements Single {}
+
+    /// A part of the plan that is carried out by several nodes, in stages.
+    ///
+    /// @param input what is done, and what is done here where they cannot
+    record Staged(PlanNode input, double rows) implements Single {}
+
+    /// Rows that come from outside of the plan.
+    record Given(RowOrigin origin, double rows) implements Leaf {}
+
+    /// @param order the directions of `orderKeys`
+    /// @param inputWidth of the input's rows, which the calls' values follow
+    record Window(
+            PlanNode input,
+            List<Scalar> partition,
+            List<Scalar> orderKeys,
+            List<AggregateCall.Order> order,
+            List<FramedCall> calls,
+            int inputWidth,
+            double rows)
+            implements Single {}
+
+    /// A window call with its compiled operands.
+    ///
+    /// @param startOffset of its frame, without a row; null where it counts nothing
+    /// @param endOffset as `startOffset`
+    record FramedCall(
+            WindowCall call,
+            List<Scalar> arguments,
+            @Nullable Scalar filter,
+            @Nullable Scalar startOffset,
+            @Nullable Scalar endOffset) {}
+
+    record Sort(PlanNode input, List<SortKey> keys, double rows) implements Single {}
+
+    /// @param limit and `offset` are without a row; a null limit is none
+    record Limit(PlanNode input, @Nullable Scalar limit, @Nullable Scalar offset, double rows)
+            implements Single {}
+
+    /// The first rows by order: a [Sort] and a [Limit] that keeps only what it will return.
+    record TopRows(
+            PlanNode input, List<SortKey> keys, Scalar limit, @Nullable Scalar offset, double rows)
+            implements Single {}
+
+    record Distinct(PlanNode input, List<Integer> slots, List<SqlType> types, double rows)
+            implements Single {}
+
+    record SetOperation(
+            SetKind kind,
+            boolean all,
+            PlanNode left,
+            PlanNode right,
+            List<SqlType> types,
+            double rows)
+            implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(left, right);
+        }
+    }
+
+    /// @param tables computed when first read; those that change rows at the end of the statement where
+    ///     nobody reads them
+    record With(List<CommonPlan> tables, PlanNode body, double rows) implements PlanNode {
+        boolean changes() {
+            return tables.stream().anyMatch(CommonPlan::changes);
+        }
+
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(body);
+        }
+    }
+
+    /// @param once whether all invocations of the query around it share one execution
+    record CommonPlan(int id, String name, PlanNode plan, boolean once) {
+        public boolean changes() {
+            return plan instanceof Insert || plan instanceof Update || plan instanceof Delete;
+        }
+    }
+
+    record CommonScan(int id, String name, double rows) implements Leaf {}
+
+    record Recursive(
+            int id,
+            String name,
+            boolean all,
+            PlanNode base,
+            PlanNode step,
+            List<SqlType> types,
+            double rows)
+            implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(base, step);
+        }
+    }
+
+    record LockRows(PlanNode input, List<LockTarget> targets, double rows) implements Single {}
+
+    /// @param conflict null without ON CONFLICT
+    /// @param returning null without RETURNING
+    record Insert(
+            PlanNode input,
+            ChangedTable table,
+            @Nullable OnConflict conflict,
+            @Nullable List<Scalar> returning,
+            double rows)
+            implements Single {}
+
+    /// @param arbiters the unique indexes to look in
+    /// @param inferred whether the statement named them
+    /// @param positions of the columns that change, in the order of `values`
+    /// @param values over the row there followed by the one to insert, as `filter` is
+    record OnConflict(
+            List<IndexDescriptor> arbiters,
+            boolean inferred,
+            boolean updates,
+            int[] positions,
+            List<Scalar> values,
+            @Nullable Scalar filter) {}
+
+    /// @param positions of the columns that change, in the order of `values`
+    record Update(
+            PlanNode input,
+            ChangedTable table,
+            int[] positions,
+            List<Scalar> values,
+            @Nullable List<Scalar> returning,
+            double rows)
+            implements Single {}
+
+    record Delete(PlanNode input, ChangedTable table, @Nullable List<Scalar> returning, double rows)
+            implements Single {}
+
+    /// @param branches of those for a row the first whose condition holds is done
+    record Merge(PlanNode input, ChangedTable table, List<MergeBranch> branches, double rows)
+            implements Single {}
+
+    /// @param matched whether it is for rows with a match, or for those without
+    /// @param condition null for always
+    record MergeBranch(boolean matched, @Nullable Scalar condition, MergeAction action) {}
+
+    /// Its expressions stand over the input's row.
+    sealed interface MergeAction {
+        /// @param positions of the columns that change, in the order of `values`
+        record Update(int[] positions, List<Scalar> values) implements MergeAction {}
+
+        record Delete() implements MergeAction {}
+
+        record Insert(List<Scalar> row) implements MergeAction {}
+
+        record Nothing() implements MergeAction {}
+    }
+
+    /// The table of a change and what its new rows must satisfy.
+    ///
+    /// @param generated in the order in which they are computed
+    /// @param viewChecks what the views that the statement goes through ask of its own new rows
+    /// @param keys its foreign keys and those that refer to it
+    record ChangedTable(
+            TableRows rows,
+            List<GeneratedColumn> generated,
+            List<NamedCheck> checks,
+            List<NamedCheck> viewChecks,
+            TableKeys keys) {}
+
+    /// A column that is computed from the others of its row.
+    record GeneratedColumn(int position, boolean hidden, Scalar value) {}
+
+    record NamedCheck(BoundCheck.Kind kind, String name, Scalar condition) {}
+}

@@ -1,0 +1,162 @@
+package io.quorate.sql.plan;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.ColumnStatistics.Common;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Whether the best plan depends on the values of parameters. As far as the statistics of tables tell, it does
+/// where a column is compared with one by `<` and its kin, and where some values of the column are much more
+/// frequent than others; tables without statistics are planned alike for all values. It also does where
+/// a value may be that of a partial index, and where a limit decides how many rows are joined.
+final class ValueDependence {
+    /// How many times as frequent as the average a value may be, or as rare.
+    private static final double SKEW_MAX = 4;
+
+    private ValueDependence() {}
+
+    static boolean in(PlanNode node) {
+        boolean here =
+                switch (node) {
+                    case PlanNode.TableScan scan ->
+                            in(scan.table().table(), conditions(scan.filter()));
+                    case PlanNode.Filter filter
+                            when filter.input() instanceof PlanNode.Gather gather ->
+                            in(gather.scan().table().table(), conditions(filter.condition()));
+                    case PlanNode.IndexScan scan ->
+                            in(scan.table().table(), conditions(scan.filter()))
+                                    || (!scan.access().isPoint()
+                                            && in(
+                                                    scan.table().table(),
+                                                    scan.access().conditions()));
+                    case PlanNode.LookupJoin join ->
+                            in(join.table().table(), conditions(join.filter()))
+                                    || isLimited(join.input());
+                    case PlanNode.HashJoin _, PlanNode.NestedLoop _, PlanNode.LateralJoin _ ->
+                            node.inputs().stream().anyMatch(ValueDependence::isLimited);
+                    default -> false;
+                };
+        return here || PhysicalPlan.partsOf(node).stream().anyMatch(ValueDependence::in);
+    }
+
+    private static boolean isLimited(PlanNode node) {
+        Scalar limit =
+                switch (node) {
+                    case PlanNode.Limit some -> some.limit();
+                    case PlanNode.TopRows top -> top.limit();
+                    default -> null;
+                };
+        return limit != null && hasParameter(limit.expr())
+                || node.inputs().stream().anyMatch(ValueDependence::isLimited);
+    }
+
+    private static boolean hasParameter(Expr expr) {
+        return Exprs.any(expr, each -> each instanceof Expr.Parameter);
+    }
+
+    private static List<Expr> conditions(@Nullable Scalar filter) {
+        return filter == null ? List.of() : Exprs.conjuncts(filter.expr());
+    }
+
+    private static boolean in(TableDescriptor table, List<Expr> conditions) {
+        return conditions.stream()
+                .anyMatch(condition -> Exprs.any(condition, each -> decides(each, table)));
+    }
+
+    private static boolean decides(Expr expr, TableDescriptor table) {
+        if (expr.children().stream().noneMatch(ValueDependence::hasParameter)) {
+            return false;
+        }
+        if (enablesRange(expr, table)) {
+            return true;
+        }
+        TableStatistics statistics = table.statistics();
+        boolean decides = false;
+        for (Expr child : expr.children()) {
+            if (child instanceof Expr.ColumnRef reference
+                    && reference.slot() < table.columns().size()) {
+                ColumnDescriptor compared = table.columns().get(reference.slot());
+                ColumnStatistics known =
+                        statistics == null ? null : statistics.column(compared.id());
+                decides |= known != null && decides(expr, known) || isInPredicate(compared, table);
+            }
+        }
+        return decides;
+    }
+
+    /// Whether an index range can be derived only from the value: from a pattern's prefix, or once a branch like
+    /// `$1 IS NULL` has been folded out of an OR.
+    private static boolean enablesRange(Expr expr, TableDescriptor table) {
+        boolean needsValue =
+                switch (expr) {
+                    case Expr.Or or ->
+                            or.children().stream()
+                                    .anyMatch(branch ->
+                                            hasParameter(branch) && Exprs.isRowless(branch));
+                    case Expr.Call call ->
+                            call.callee().isOperator("~~")
+                                    || call.callee().name().equals("starts_with");
+                    default -> false;
+                };
+        if (!needsValue) {
+            return false;
+        }
+        BitSet slots = Exprs.slots(expr);
+        return table.indexes().stream()
+                .flatMapToInt(index -> Arrays.stream(table.positionsOf(index)))
+                .anyMatch(position ->
+                        slots.get(position) || table.columns().get(position).isHidden());
+    }
+
+    /// Whether a partial index may be for some values of the column only. Its name is looked for in the text of
+    /// the condition, where it may also stand for something else: then a plan is made too often.
+    private static boolean isInPredicate(ColumnDescriptor column, TableDescriptor table) {
+        for (IndexDescriptor index : table.indexes()) {
+            if (index.isPartial()) {
+                String predicate =
+                        table.columns().get(table.positionOf(index.predicateId())).defaultSql();
+                if (predicate != null && predicate.contains(column.name())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean decides(Expr expr, ColumnStatistics column) {
+        return switch (expr) {
+            case Expr.Call call when call.callee().isOperator("=") -> isSkewed(column);
+            case Expr.Call call ->
+                    List.of("<", "<=", ">", ">=").stream().anyMatch(call.callee()::isOperator);
+            case Expr.InList list -> isSkewed(column);
+            case Expr.RowCompare _ -> true;
+            // Much hangs on how many elements there are.
+            case Expr.QuantifiedArray any -> true;
+            default -> false;
+        };
+    }
+
+    private static boolean isSkewed(ColumnStatistics column) {
+        double average = (1 - column.nullShare()) / Math.max(1, column.distinct());
+        for (Common common : column.common()) {
+            if (isFar(common.share(), average)) {
+                return true;
+            }
+        }
+        double others = column.distinct() - column.common().size();
+        double left = 1 - column.nullShare() - column.commonShare();
+        return others >= 1 && isFar(left / others, average);
+    }
+
+    private static boolean isFar(double share, double average) {
+        return share > SKEW_MAX * average || share * SKEW_MAX < average;
+    }
+}

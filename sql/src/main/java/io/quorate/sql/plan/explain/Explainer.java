@@ -1,0 +1,343 @@
+package io.quorate.sql.plan.explain;
+
+import io.quorate.sql.algebra.AggregateCall;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.GroupingSets;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.algebra.SortKey;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.Subplan;
+import io.quorate.sql.row.TableRows;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Puts plans into the words of PostgreSQL's EXPLAIN.
+final class Explainer {
+    private final boolean verbose;
+    private final Map<Expr.Subquery, String> subqueryNames = new LinkedHashMap<>();
+    // Of the step that is being described.
+    private List<PlanStep.Detail> lines = new ArrayList<>();
+
+    private Explainer(boolean verbose) {
+        this.verbose = verbose;
+    }
+
+    /// @param verbose whether the columns of each step are told
+    static PlanStep explain(PlanNode root, boolean verbose) {
+        return new Explainer(verbose).step(root, "");
+    }
+
+    private PlanStep step(PlanNode node, String label) {
+        if (node instanceof PlanNode.Project project && !showsProject(project)) {
+            return step(project.input(), label);
+        }
+        lines = new ArrayList<>();
+        if (verbose) {
+            list("Output", names(node));
+        }
+        List<Subplan> subplans = details(node);
+        List<PlanStep.Detail> details = lines;
+        List<PlanStep> steps = new ArrayList<>();
+        for (PlanNode input : node.inputs()) {
+            steps.add(step(input, ""));
+        }
+        if (node instanceof PlanNode.With with) {
+            with.tables().forEach(table -> steps.add(step(table.plan(), "CTE " + table.name())));
+        }
+        for (Subplan subplan : subplans) {
+            String name = nameOf(subplan.subquery(), subplan.isIndependent());
+            steps.add(step(subplan.plan(), name));
+            GroupedPlan grouped = subplan.grouped();
+            if (grouped != null) {
+                steps.add(step(grouped.plan(), name + " for all rows"));
+            }
+        }
+        return new PlanStep(label, node, details, steps);
+    }
+
+    /// A projection that only passes columns on is left out, as PostgreSQL has none.
+    private static boolean showsProject(PlanNode.Project project) {
+        return project.expressions().stream().anyMatch(each -> !each.subplans().isEmpty());
+    }
+
+    private String nameOf(Expr.Subquery subquery, boolean independent) {
+        return subqueryNames.computeIfAbsent(
+                subquery,
+                key -> (independent ? "InitPlan " : "SubPlan ") + (subqueryNames.size() + 1));
+    }
+
+    /// Notes what there is to say of a node; answers the subplans of its expressions.
+    private List<Subplan> details(PlanNode node) {
+        List<Subplan> subplans = new ArrayList<>();
+        switch (node) {
+            case PlanNode.TableScan scan ->
+                    filter(scan.filter(), names(scan.table(), scan.alias()), subplans);
+            case PlanNode.IndexScan scan -> {
+                List<String> names = names(scan.table(), scan.alias());
+                line("Index Cond", conditions(scan.access(), names, subplans));
+                filter(scan.filter(), names, subplans);
+            }
+            case PlanNode.ViewScan scan -> filter(scan.filter(), names(scan), subplans);
+            case PlanNode.Project project ->
+                    project.expressions().forEach(each -> register(each, subplans));
+            case PlanNode.Filter filter ->
+                    filter(filter.condition(), names(filter.input()), subplans);
+            case PlanNode.HashJoin join -> hashJoin(join, subplans);
+            case PlanNode.NestedLoop join ->
+                    text(join.condition(), "Join Filter", pairNames(join), subplans);
+            case PlanNode.LookupJoin join -> {
+                List<String> inner = names(join.table(), join.alias());
+                List<String> both = new ArrayList<>(names(join.input()));
+                both.addAll(inner);
+                line("Index Cond", conditions(join.access(), both, subplans));
+                filter(join.filter(), inner, subplans);
+                text(join.residual(), "Join Filter", both, subplans);
+            }
+            case PlanNode.LateralJoin join ->
+                    text(join.condition(), "Join Filter", pairNames(join), subplans);
+            case PlanNode.Aggregate aggregate -> groups(aggregate);
+            case PlanNode.PartialAggregate partial -> groups(partial.aggregate());
+            case PlanNode.FinalAggregate whole -> groups(whole.aggregate());
+            case PlanNode.Window window -> {
+                List<String> names = names(window.input());
+                list("Partition Key", texts(window.partition(), names));
+                list("Sort Key", windowKeys(window, names));
+            }
+            case PlanNode.Sort sort -> list("Sort Key", sortKeys(sort.keys(), names(sort.input())));
+            case PlanNode.TopRows top -> list("Sort Key", sortKeys(top.keys(), names(top.input())));
+            case PlanNode.Insert insert when insert.conflict() != null ->
+                    conflict(insert.table(), insert.conflict(), subplans);
+            default -> {}
+        }
+        return subplans;
+    }
+
+    private void groups(PlanNode.Aggregate aggregate) {
+        List<String> keys = texts(aggregate.groups(), names(aggregate.input()));
+        if (aggregate.sets().sets().size() == 1) {
+            list("Group Key", keys);
+        } else {
+            groupingSets(aggregate.sets(), keys);
+        }
+    }
+
+    private void groupingSets(GroupingSets sets, List<String> keys) {
+        for (List<Integer> set : sets.sets()) {
+            if (!set.isEmpty()) {
+                list("Hash Key", set.stream().map(keys::get).toList());
+            }
+        }
+        if (sets.sets().contains(List.of())) {
+            line("Group Key", "()");
+        }
+    }
+
+    private void conflict(
+            PlanNode.ChangedTable table, PlanNode.OnConflict conflict, List<Subplan> subplans) {
+        line("Conflict Resolution", conflict.updates() ? "UPDATE" : "NOTHING");
+        if (conflict.inferred()) {
+            List<String> indexes = new ArrayList<>();
+            conflict.arbiters().forEach(index -> indexes.add(index.name()));
+            list("Conflict Arbiter Indexes", indexes);
+        }
+        TableRows rows = table.rows();
+        List<String> names = new ArrayList<>(names(rows, rows.table().name()));
+        names.addAll(names(rows, "excluded"));
+        conflict.values().forEach(value -> register(value, subplans));
+        text(conflict.filter(), "Conflict Filter", names, subplans);
+    }
+
+    private void hashJoin(PlanNode.HashJoin join, List<Subplan> subplans) {
+        List<String> left = names(join.left());
+        List<String> right = names(join.right());
+        List<String> conditions = new ArrayList<>();
+        for (int i = 0; i < join.leftKeys().size(); i++) {
+            conditions.add(
+                    "("
+                            + ExprText.of(join.leftKeys().get(i).expr(), left)
+                            + " = "
+                            + ExprText.of(join.rightKeys().get(i).expr(), right)
+                            + ")");
+        }
+        String all = String.join(" AND ", conditions);
+        line("Hash Cond", conditions.size() > 1 ? "(" + all + ")" : all);
+        text(join.residual(), "Join Filter", pairNames(join), subplans);
+    }
+
+    private void filter(@Nullable Scalar condition, List<String> names, List<Subplan> subplans) {
+        text(condition, "Filter", names, subplans);
+    }
+
+    private void text(
+            @Nullable Scalar condition, String title, List<String> names, List<Subplan> subplans) {
+        if (condition != null) {
+            register(condition, subplans);
+            line(
+                    title,
+                    ExprText.of(
+                            condition.expr(),
+                            names,
+                            subquery -> subqueryNames.getOrDefault(subquery, "SubPlan")));
+        }
+    }
+
+    private void register(Scalar scalar, List<Subplan> subplans) {
+        for (Subplan subplan : scalar.subplans()) {
+            nameOf(subplan.subquery(), subplan.isIndependent());
+            subplans.add(subplan);
+        }
+    }
+
+    private void line(String title, String text) {
+        if (!text.isEmpty()) {
+            lines.add(new PlanStep.Detail(title, List.of(text), false));
+        }
+    }
+
+    private void list(String title, List<String> texts) {
+        if (!texts.isEmpty()) {
+            lines.add(new PlanStep.Detail(title, List.copyOf(texts), true));
+        }
+    }
+
+    private String conditions(IndexAccess access, List<String> names, List<Subplan> subplans) {
+        access.spans().stream()
+                .flatMap(span -> span.columns().stream())
+                .flatMap(List::stream)
+                .flatMap(constraint -> constraint.operands().stream())
+                .distinct()
+                .forEach(operand -> register(operand, subplans));
+        return ExprText.of(
+                        Exprs.and(access.conditions()),
+                        names,
+                        subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"))
+                .replaceFirst("^true$", "");
+    }
+
+    private static List<String> sortKeys(List<SortKey> keys, List<String> names) {
+        List<String> texts = new ArrayList<>();
+        for (SortKey key : keys) {
+            String text = key.slot() < names.size() ? names.get(key.slot()) : "#" + key.slot();
+            String nulls =
+                    key.nullsFirst() == key.descending()
+                            ? ""
+                            : key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
+            texts.add(text + (key.descending() ? " DESC" : "") + nulls);
+        }
+        return texts;
+    }
+
+    private static List<String> pairNames(PlanNode join) {
+        List<String> names = new ArrayList<>(names(join.inputs().get(0)));
+        names.addAll(names(join.inputs().get(1)));
+        return names;
+    }
+
+    private static List<String> names(TableRows table, String alias) {
+        List<String> names = new ArrayList<>();
+        for (RelationColumn column : table.table().columns()) {
+            names.add(alias + "." + column.name());
+        }
+        return names;
+    }
+
+    private static List<String> names(PlanNode.ViewScan scan) {
+        return scan.view().columns().stream()
+                .map(column -> scan.alias() + "." + column.name())
+                .toList();
+    }
+
+    /// The names of a node's columns.
+    private static List<String> names(PlanNode node) {
+        return switch (node) {
+            case PlanNode.TableScan scan ->
+                    keyed(names(scan.table(), scan.alias()), scan.withKey());
+            case PlanNode.IndexScan scan ->
+                    keyed(names(scan.table(), scan.alias()), scan.withKey());
+            case PlanNode.ViewScan scan -> names(scan);
+            case PlanNode.Values values -> numbered("column", values.types().size());
+            case PlanNode.FunctionScan scan ->
+                    Collections.nCopies(scan.calls().size() + 1, scan.alias());
+            case PlanNode.Project project -> texts(project.expressions(), names(project.input()));
+            case PlanNode.ProjectSet project ->
+                    texts(project.expressions(), names(project.input()));
+            case PlanNode.HashJoin join -> joinNames(join.kind(), join);
+            case PlanNode.NestedLoop join -> joinNames(join.kind(), join);
+            case PlanNode.LateralJoin join -> joinNames(join.kind(), join);
+            case PlanNode.LookupJoin join -> {
+                List<String> all = new ArrayList<>(names(join.input()));
+                if (join.kind() != JoinKind.SEMI && join.kind() != JoinKind.ANTI) {
+                    all.addAll(keyed(names(join.table(), join.alias()), join.withKey()));
+                }
+                yield all;
+            }
+            case PlanNode.Aggregate aggregate -> {
+                List<String> inner = names(aggregate.input());
+                List<String> all = new ArrayList<>(texts(aggregate.groups(), inner));
+                for (PlanNode.GroupedCall call : aggregate.calls()) {
+                    AggregateCall aggregateCall = call.call();
+                    all.add("(" + ExprText.aggregate(aggregateCall, inner) + ")");
+                }
+                aggregate.sets().questions().forEach(question -> all.add("GROUPING"));
+                yield all;
+            }
+            case PlanNode.PartialAggregate partial -> names(partial.aggregate());
+            case PlanNode.FinalAggregate whole -> names(whole.aggregate());
+            case PlanNode.Window window -> {
+                List<String> all = new ArrayList<>(names(window.input()));
+                window.calls().forEach(call -> all.add(call.call().name() + "() OVER"));
+                yield all;
+            }
+            case PlanNode.SetOperation operation -> names(operation.left());
+            case PlanNode.With with -> names(with.body());
+            case PlanNode.Recursive recursive -> names(recursive.base());
+            case PlanNode.CommonScan scan -> List.of();
+            case PlanNode.Given given -> List.of();
+            case PlanNode.Single single -> names(single.input());
+        };
+    }
+
+    private static List<String> windowKeys(PlanNode.Window window, List<String> names) {
+        List<String> keys = texts(window.orderKeys(), names);
+        List<String> directed = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            directed.add(keys.get(i) + (window.order().get(i).descending() ? " DESC" : ""));
+        }
+        return directed;
+    }
+
+    private static List<String> joinNames(JoinKind kind, PlanNode join) {
+        return kind == JoinKind.SEMI || kind == JoinKind.ANTI
+                ? names(join.inputs().get(0))
+                : pairNames(join);
+    }
+
+    private static List<String> texts(List<Scalar> expressions, List<String> names) {
+        return expressions.stream().map(each -> ExprText.of(each.expr(), names)).toList();
+    }
+
+    private static List<String> keyed(List<String> names, boolean withKey) {
+        List<String> all = new ArrayList<>(names);
+        if (withKey) {
+            all.add("key");
+        }
+        return all;
+    }
+
+    private static List<String> numbered(String prefix, int count) {
+        List<String> names = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            names.add(prefix + i);
+        }
+        return names;
+    }
+}

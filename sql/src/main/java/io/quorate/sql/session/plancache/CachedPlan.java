@@ -1,0 +1,38 @@
+package io.quorate.sql.session.plancache;
+
+import io.quorate.sql.bind.scope.OpenLiterals.Hole;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.type.SessionFormat;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A plan that is found by a text, and what it was found by.
+public sealed interface CachedPlan {
+    CompiledPlan plan();
+
+    /// About what the plan takes on the heap.
+    long bytes();
+
+    /// The values for the plan's parameters. Throws what a type refuses a literal with.
+    ///
+    /// @param text as it was when the plan was found
+    @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format);
+
+    /// For one text alone.
+    record OfText(CompiledPlan plan, long bytes) implements CachedPlan {
+        private static final @Nullable Object[] NO_LITERALS = {};
+
+        @Override
+        public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
+            return NO_LITERALS;
+        }
+    }
+
+    /// For all texts that differ in some literals only, which are its parameters.
+    record OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes) implements CachedPlan {
+        @Override
+        public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
+            return text.values(holes, format);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorate.sql.session.plancache;
+
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.Planner;
+import java.lang.ref.WeakReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Which plan a run of a prepared statement gets: the generic one, good for all values of its parameters,
+/// or a custom one, made for the values of this run.
+///
+/// As in PostgreSQL the first five runs have custom plans. From then on the generic plan is taken if it
+/// costs less than those did on average, their making included. Where no value can change the plan, which
+/// PostgreSQL does not ask, the generic one is taken from the start: it is there, since a statement is
+/// planned when it is prepared.
+public final class PlanChoice {
+    private static final String AUTO = "auto";
+    private static final String CUSTOM = "force_custom_plan";
+
+    /// What `plan_cache_mode` can be.
+
+    private static final int CUSTOM_FIRST = 5;
+
+    private long genericRuns;
+    private long customRuns;
+    private double customCost;
+
+    /// What is known of the generic plan that was chosen from last.
+    private @Nullable Judgement judgement;
+
+    /// Does not keep a plan alive that its statement has dropped.
+    private record Judgement(
+            WeakReference<CompiledPlan> generic, boolean dependsOnValues, double cost) {
+        Judgement(CompiledPlan generic, Planner planner) {
+            this(
+                    new WeakReference<>(generic),
+                    generic.physical().dependsOnValues(),
+                    planner.costOf(generic.physical()));
+        }
+    }
+
+    /// @param mode the value of `plan_cache_mode`
+    /// @param generic made without the values
+    /// @param custom makes a plan for them
+    public CompiledPlan choose(
+            String mode, CompiledPlan generic, Supplier<CompiledPlan> custom, Planner planner) {
+        if (generic.physical().parameterTypes().isEmpty() || !wantsCustom(mode, generic, planner)) {
+            genericRuns++;
+            return generic;
+        }
+        CompiledPlan plan = custom.get();
+        customRuns++;
+        customCost += planner.costOf(plan.physical()) + planner.costOfMaking(plan.physical());
+        return plan;
+    }
+
+    private boolean wantsCustom(String mode, CompiledPlan generic, Planner planner) {
+        if (!mode.equals(AUTO)) {
+            return mode.equals(CUSTOM);
+        }
+        Judgement known = judgement;
+        if (known == null || known.generic().get() != generic) {
+            known = new Judgement(generic, planner);
+            judgement = known;
+        }
+        return known.dependsOnValues()
+                && (customRuns < CUSTOM_FIRST || known.cost() >= customCost / customRuns);
+    }
+
+    /// How many runs had the generic plan.
+    public long genericRuns() {
+        return genericRuns;
+    }
+
+    /// How many had one of their own.
+    public long customRuns() {
+        return customRuns;
+    }
+}

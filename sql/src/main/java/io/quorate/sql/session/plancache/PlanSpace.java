@@ -1,0 +1,161 @@
+package io.quorate.sql.session.plancache;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.bind.scope.OpenLiterals.Hole;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.CompiledPlan;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The plans that were made for one schema and search path. For all sessions that have both.
+public final class PlanSpace {
+    private static final int PLANS_MAX = 1024;
+    private static final int SHAPES_MAX = 4096;
+
+    /// A plan without its expressions.
+    private static final int PLAN_BYTES = 2 << 10;
+
+    /// Larger plans, such as those with large folded constants, are not cached.
+    private static final int PLAN_BYTES_MAX = 1 << 20;
+
+    private static final int KEY_BYTES = 128;
+
+    private final LongConsumer added;
+    private volatile boolean isRetired;
+    private final Schema schema;
+    private final List<String> searchPath;
+    private final RecentMap<String, CachedPlan> byText = new RecentMap<>(PLANS_MAX);
+    private final RecentMap<TextKey, Shape> shapes = new RecentMap<>(SHAPES_MAX);
+
+    /// @param added is told the bytes of each entry before it is added
+    PlanSpace(Schema schema, List<String> searchPath, LongConsumer added) {
+        this.added = added;
+        this.schema = schema;
+        this.searchPath = searchPath;
+    }
+
+    public Schema schema() {
+        return schema;
+    }
+
+    public boolean isFor(Schema wantedSchema, List<String> wantedPath) {
+        // The path of a session stays the same object while nothing changes.
+        return !isRetired
+                && schema == wantedSchema
+                && (searchPath == wantedPath || searchPath.equals(wantedPath));
+    }
+
+    /// The plan for a text; null where there is none. Makes no object.
+    ///
+    /// @param text takes `sql` apart
+    public @Nullable CachedPlan find(String sql, StatementText text) {
+        CachedPlan same = byText.get(sql);
+        if (same != null) {
+            return same;
+        }
+        return text.take(sql)
+                        && text.literals() > 0
+                        && shapes.get(text.rest()) instanceof Shape.Known known
+                ? known.plans().get(text.closedTexts(known.holes()))
+                : null;
+    }
+
+    /// Remembers the plan that was made for a text.
+    ///
+    /// @param literals those of the plan's binding, none of them open
+    /// @param planner plans the same statement anew with some of its literals open
+    public void learn(
+            String sql,
+            StatementText text,
+            CompiledPlan plan,
+            OpenLiterals literals,
+            Function<OpenLiterals, CompiledPlan> planner) {
+        if (!text.take(sql) || text.literals() == 0) {
+            learnSame(sql, plan, literals);
+            return;
+        }
+        Shape shape = shapes.get(text.rest());
+        if (shape == null) {
+            added.accept(KEY_BYTES + 2L * sql.length());
+            shapes.put(text.rest().copy(), new Shape.Seen());
+        } else if (shape instanceof Shape.Refused) {
+            learnSame(sql, plan, literals);
+        } else if (admits(sql)) {
+            shapes.put(text.rest().copy(), opened(shape, text, plan, planner));
+        }
+    }
+
+    /// The plan that [#learnSame] was given with the key.
+    public @Nullable CachedPlan findSame(String key) {
+        return byText.get(key);
+    }
+
+    /// Remembers a plan for one text alone.
+    ///
+    /// @param key the text, or one that no text is equal to
+    public void learnSame(String key, CompiledPlan plan, OpenLiterals literals) {
+        if (!literals.readsSession() && key.length() <= StatementText.LENGTH_MAX && admits(key)) {
+            byText.put(key, new CachedPlan.OfText(plan, planBytes()));
+        }
+    }
+
+    void clear() {
+        byText.clear();
+        shapes.clear();
+    }
+
+    /// The cache no longer counts this space; sessions look for another.
+    void retire() {
+        isRetired = true;
+    }
+
+    private boolean admits(String key) {
+        long bytes = planBytes();
+        if (bytes > PLAN_BYTES_MAX) {
+            return false;
+        }
+        added.accept(bytes + KEY_BYTES + 2L * key.length());
+        return true;
+    }
+
+    /// Of the plan that this thread made last.
+    public static long planBytes() {
+        return PLAN_BYTES + StatementMemory.planBytes();
+    }
+
+    private static Shape opened(
+            Shape before,
+            StatementText text,
+            CompiledPlan plan,
+            Function<OpenLiterals, CompiledPlan> planner) {
+        OpenLiterals literals = new OpenLiterals(text.literalStarts());
+        CompiledPlan open;
+        try {
+            open = planner.apply(literals);
+        } catch (QuorateException refused) {
+            Cancellation.check();
+            // Such as GROUP BY a + 1, which is the a + 1 of the select list only where both are 1.
+            return new Shape.Refused();
+        }
+        @Nullable Hole[] holes = literals.holes();
+        Shape.Known known = before instanceof Shape.Known k ? k : new Shape.Known(holes);
+        if (literals.isAmbiguous()
+                || literals.readsSession()
+                || !known.leavesOpen(holes)
+                || !open.physical().isLike(plan.physical())
+                || open.physical().dependsOnValues()
+                || !open.physical().columns().equals(plan.physical().columns())) {
+            return new Shape.Refused();
+        }
+        known.plans()
+                .put(
+                        text.closedTexts(holes).copy(),
+                        new CachedPlan.OfShape(open, holes, planBytes()));
+        return known;
+    }
+}

@@ -1,0 +1,15 @@
+/// Plans of statements that were sent as text, found again by that text.
+///
+/// A text is looked for as it is first, then with its literals taken out ([StatementText]). What stays
+/// is the shape of a statement ([Shape]); a plan with the literals left open
+/// ([io.quorate.sql.bind.scope.OpenLiterals]) serves all that share the shape, apart from the literals that
+/// it depends on, by whose texts it is known, too.
+///
+/// Everything else that a plan depends on is the same for a whole [PlanSpace]: the schema, as an
+/// object, and the search path. A change of the schema makes new spaces, so no plan outlives it; the
+/// statistics of tables are part of the schema. Where they tell values apart, a statement is known by its
+/// exact text only ([io.quorate.sql.plan.PhysicalPlan#dependsOnValues()]).
+@NullMarked
+package io.quorate.sql.session.plancache;
+
+import org.jspecify.annotations.NullMarked;

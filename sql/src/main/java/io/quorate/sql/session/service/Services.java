@@ -1,0 +1,37 @@
+package io.quorate.sql.session.service;
+
+import io.quorate.common.env.Env;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.api.ClientLimits;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.exec.spill.NodeMemory;
+import io.quorate.sql.exec.spill.TemporaryFiles;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.plancache.PlanCache;
+import io.quorate.txn.api.TransactionManager;
+
+/// What all sessions of a node share.
+///
+/// @param memory what the queries of the node may hold together
+public record Services(
+        Env env,
+        TransactionManager transactions,
+        SchemaManager schemas,
+        DdlExecutor ddl,
+        Sequences sequences,
+        StatisticsKeeper statistics,
+        Binder binder,
+        Planner planner,
+        PlanCache plans,
+        CatalogFunctions catalogFunctions,
+        String database,
+        NodeMemory memory,
+        ClientLimits limits,
+        TemporaryFiles files,
+        Stages stages,
+        ClusterSessions sessions) {}

@@ -1,0 +1,59 @@
+package io.quorate.sql.session.service;
+
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.session.setting.Settings;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Where the statements of a session hold their rows: whatever happens to a statement, what it held goes
+/// with the session at the latest.
+public final class Workspaces {
+    private final Services services;
+    private final Settings settings;
+    private final Deque<Workspace> open = new ArrayDeque<>();
+    private @Nullable Workspace shared;
+
+    public Workspaces(Services services, Settings settings) {
+        this.services = services;
+        this.settings = settings;
+    }
+
+    /// A new one, with the quota of this moment. Give it back to [#close].
+    public Workspace open() {
+        long quotaBytes = settings.forStatements().workBytes();
+        Workspace workspace = new Workspace(services.memory(), services.files(), quotaBytes);
+        open.add(workspace);
+        return workspace;
+    }
+
+    public void close(@Nullable Workspace workspace) {
+        if (workspace != null) {
+            open.removeLastOccurrence(workspace);
+            workspace.close();
+        }
+    }
+
+    /// For what utility statements run, until the next [#endStatements].
+    public Workspace shared() {
+        Workspace workspace = shared;
+        if (workspace == null) {
+            workspace = open();
+            shared = workspace;
+        }
+        return workspace;
+    }
+
+    public void endStatements() {
+        close(shared);
+        shared = null;
+    }
+
+    public void closeAll() {
+        List<Workspace> left = new ArrayList<>(open);
+        left.forEach(this::close);
+        shared = null;
+    }
+}

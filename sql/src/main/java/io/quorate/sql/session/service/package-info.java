@@ -1,0 +1,5 @@
+/// What sessions get from their node: shared services, workspaces and cancellation.
+@NullMarked
+package io.quorate.sql.session.service;
+
+import org.jspecify.annotations.NullMarked;

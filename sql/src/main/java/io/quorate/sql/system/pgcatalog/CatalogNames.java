@@ -1,0 +1,164 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor.EnumType;
+import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.system.pgcatalog.ObjectIndex.Named;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The names behind the `reg…` types, seen from one search path.
+public record CatalogNames(
+        ObjectIndex objects, RoutineNames routines, String superuser, List<String> searchPath)
+        implements ObjectNames {
+    @Override
+    public @Nullable String nameOf(SqlType regType, long oid) {
+        if (regType.kind() == TypeKind.ENUM) {
+            Label label =
+                    schema().type(regType.oid()) instanceof EnumType type ? type.label(oid) : null;
+            return label == null ? null : label.text();
+        }
+        if (oid == 0) {
+            return "-";
+        }
+        return switch (regType.name()) {
+            case "regclass" -> relationName(oid);
+            case "regproc" -> routines.name(oid);
+            case "regprocedure" -> routines.signature(oid);
+            case "regoper" -> routines.operatorName(oid);
+            case "regnamespace" -> schemaName(oid);
+            case "regtype" -> typeName(oid);
+            case "regrole" -> {
+                String role = roleName(oid);
+                yield role == null ? null : Identifiers.quote(role);
+            }
+            default -> ObjectNames.NONE.nameOf(regType, oid);
+        };
+    }
+
+    @Override
+    public @Nullable Long oidOf(SqlType regType, String name) {
+        if (regType.kind() == TypeKind.ENUM) {
+            Label label =
+                    schema().type(regType.oid()) instanceof EnumType type ? type.label(name) : null;
+            return label == null ? null : label.order();
+        }
+        if (name.strip().equals("-")) {
+            return 0L;
+        }
+        return switch (regType.name()) {
+            case "regclass" -> relationOid(name);
+            case "regproc", "regprocedure" -> routines.oid(parts(name).getLast());
+            case "regnamespace" -> Oids.schemas(schema()).get(parts(name).getLast());
+            case "regrole" -> roleOid(parts(name).getLast());
+            case "regtype" -> typeOid(name);
+            default -> ObjectNames.NONE.oidOf(regType, name);
+        };
+    }
+
+    public @Nullable String roleName(long oid) {
+        return RoleFamily.name(schema(), superuser, oid);
+    }
+
+    private @Nullable Long roleOid(String name) {
+        if (name.equals(superuser)) {
+            return Oids.SUPERUSER;
+        }
+        RoleDescriptor role = schema().role(name);
+        return role == null ? null : (Long) role.oid();
+    }
+
+    private @Nullable String typeName(long oid) {
+        TypeDescriptor element = schema().typeOfElements(oid);
+        TypeDescriptor made = element == null ? schema().type(oid) : element;
+        if (made == null) {
+            return ObjectNames.NONE.nameOf(SqlType.REGTYPE, oid);
+        }
+        boolean visible = schema().findType(null, made.name(), searchPath) == made;
+        return (visible
+                        ? Identifiers.quote(made.name())
+                        : Identifiers.quote(List.of(made.schema(), made.name())))
+                + (element == null ? "" : "[]");
+    }
+
+    private @Nullable Long typeOid(String name) {
+        Long builtIn = ObjectNames.NONE.oidOf(SqlType.REGTYPE, name);
+        if (builtIn != null) {
+            return builtIn;
+        }
+        boolean isArray = name.strip().endsWith("[]");
+        List<String> parts = parts(isArray ? name.substring(0, name.lastIndexOf("[]")) : name);
+        TypeDescriptor made =
+                schema().findType(
+                                parts.size() < 2 ? null : parts.get(parts.size() - 2),
+                                parts.getLast(),
+                                searchPath);
+        return made == null ? null : (Long) (isArray ? made.arrayOid() : made.oid());
+    }
+
+    /// As the search path asks for it: with the schema where the bare name means another relation.
+    @Nullable String relationName(long oid) {
+        Named relation = objects.relation(oid);
+        if (relation == null) {
+            return null;
+        }
+        return objects.isVisible(relation, searchPath)
+                ? Identifiers.quote(relation.name())
+                : Identifiers.quote(List.of(relation.schema(), relation.name()));
+    }
+
+    private @Nullable Long relationOid(String name) {
+        List<String> parts = parts(name);
+        String schemaName = parts.size() < 2 ? null : parts.get(parts.size() - 2);
+        Named relation = objects.relation(schemaName, parts.getLast(), searchPath);
+        return relation == null ? null : relation.oid();
+    }
+
+    private @Nullable String schemaName(long oid) {
+        for (Map.Entry<String, Long> schema : Oids.schemas(schema()).entrySet()) {
+            if (schema.getValue() == oid) {
+                return Identifiers.quote(schema.getKey());
+            }
+        }
+        return null;
+    }
+
+    /// The parts of a name with dots: those in quotes as they are, the others in lower case.
+    static List<String> parts(String name) {
+        List<String> parts = new ArrayList<>();
+        StringBuilder part = new StringBuilder();
+        boolean quoted = false;
+        String text = name.strip();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' && quoted && i + 1 < text.length() && text.charAt(i + 1) == '"') {
+                part.append(c);
+                i++;
+            } else if (c == '"') {
+                quoted = !quoted;
+            } else if (c == '.' && !quoted) {
+                parts.add(part.toString());
+                part.setLength(0);
+            } else {
+                part.append(
+                        quoted ? String.valueOf(c) : String.valueOf(c).toLowerCase(Locale.ROOT));
+            }
+        }
+        parts.add(part.toString());
+        return parts;
+    }
+
+    public Schema schema() {
+        return objects.schema();
+    }
+}

@@ -1,0 +1,261 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor.ViewColumn;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.Shape;
+import io.quorate.sql.system.view.TypeTable;
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+
+/// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
+/// what was said about them.
+public final class ClassFamily {
+    private final List<Shape> systemRelations;
+    private final TypeTable types;
+    private final RoleFamily roles;
+
+    /// @param systemRelations those that have rows here beside the tables of users
+    public ClassFamily(List<Shape> systemRelations, TypeTable types, RoleFamily roles) {
+        this.roles = roles;
+        this.systemRelations = List.copyOf(systemRelations);
+        this.types = types;
+    }
+
+    public void register(Contents contents) {
+        contents.ofSchema(Schema.PG_CATALOG, "pg_class", this::relations);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_attribute", this::columns);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_attrdef", ClassFamily::defaults);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_description", ClassFamily::comments);
+    }
+
+    private void relations(Schema schema, RowSet rows) {
+        for (Shape shape : systemRelations) {
+            relation(
+                            schema,
+                            rows,
+                            shape.oid(),
+                            shape.schema(),
+                            shape.name(),
+                            shape.table() ? "r" : "v")
+                    .set("relam", shape.table() ? Oids.HEAP : 0)
+                    .set("relnatts", shape.columns().size())
+                    .set("relhasrules", !shape.table())
+                    .set("relreplident", "n");
+        }
+        for (TableDescriptor table : schema.tables()) {
+            relation(
+                            schema,
+                            rows,
+                            table.oid(),
+                            table.schema(),
+                            table.name(),
+                            table.query() != null ? "m" : table.partitioning() != null ? "p" : "r")
+                    .set("relam", Oids.HEAP)
+                    .set("reltuples", rows(table))
+                    .set("relhasrules", table.query() != null)
+                    .set("relispopulated", table.query() == null || table.query().populated())
+                    .set("relnatts", table.nextColumnId() - 1)
+                    .set("relchecks", table.checks().size())
+                    .set("relhasindex", !visibleIndexes(table).isEmpty())
+                    .set("relhastriggers", hasForeignKeys(schema, table))
+                    .set("relreplident", "d");
+            for (IndexDescriptor index : visibleIndexes(table)) {
+                relation(schema, rows, index.oid(), table.schema(), index.name(), "i")
+                        .set("relam", Oids.BTREE)
+                        .set("relnatts", table.columnsOf(index).size())
+                        .set("relreplident", "n");
+            }
+        }
+        for (TablePart part : schema.parts()) {
+            boolean parted = part.partition().parts() != null;
+            relation(schema, rows, part.oid(), part.schema(), part.name(), parted ? "p" : "r")
+                    .set("relam", parted ? 0 : Oids.HEAP)
+                    .set("relnatts", part.columns().size())
+                    .set("relispartition", true)
+                    .set("relpartbound", PartitionFamily.storedBound(part))
+                    .set("relreplident", "d");
+        }
+        for (ViewDescriptor view : schema.views()) {
+            relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
+                    .set("relnatts", view.columns().size())
+                    .set("relhasrules", true)
+                    .set("relreplident", "n");
+        }
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.CompositeType made) {
+                relation(schema, rows, made.relationOid(), made.schema(), made.name(), "c")
+                        .set("relnatts", made.fields().size())
+                        .set("reltype", made.oid())
+                        .set("relfilenode", 0)
+                        .set("relreplident", "n");
+            }
+        }
+        for (SequenceDescriptor sequence : schema.sequences()) {
+            relation(schema, rows, sequence.oid(), sequence.schema(), sequence.name(), "S")
+                    .set("relnatts", SequenceColumns.ALL.size())
+                    .set("relreplident", "n");
+        }
+    }
+
+    /// PostgreSQL keeps foreign keys by triggers on both tables; clients look for them where this says
+    /// so.
+    private static boolean hasForeignKeys(Schema schema, TableDescriptor table) {
+        return !table.foreignKeys().isEmpty() || !schema.referencesTo(table).isEmpty();
+    }
+
+    /// The indexes that users know of: not the one over hidden row ids.
+    public static List<IndexDescriptor> visibleIndexes(TableDescriptor table) {
+        return table.hasHiddenRowId() ? table.secondary() : table.indexes();
+    }
+
+    /// PostgreSQL, too, says -1 before it has counted.
+    private static float rows(TableDescriptor table) {
+        TableStatistics known = table.statistics();
+        return known == null ? -1 : (float) known.rows();
+    }
+
+    private RowSet.Row relation(
+            Schema schema, RowSet rows, long oid, String schemaName, String name, String kind) {
+        return rows.row()
+                .set("oid", oid)
+                .set("relname", name)
+                .set("relnamespace", Oids.schema(schema, schemaName))
+                .set("relowner", RoleFamily.owner(schema, oid))
+                .set("relacl", roles.rights(schema, oid, 0))
+                .set("relfilenode", kind.equals("v") ? 0 : oid)
+                .set("reltuples", (Object) (-1f))
+                .set("relpersistence", Schema.isTemporary(schemaName) ? "t" : "p")
+                .set("relkind", kind)
+                .set("relispopulated", true);
+    }
+
+    private void columns(Schema schema, RowSet rows) {
+        for (Shape shape : systemRelations) {
+            columns(rows, shape.oid(), shape.columns());
+        }
+        for (TableDescriptor table : schema.tables()) {
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                column(rows, table.oid(), column.id(), column)
+                        .set("attacl", roles.rights(schema, table.oid(), column.id()))
+                        .set("atthasdef", hasDefault(column))
+                        .set("attndims", column.dimensions())
+                        .set("atthasmissing", column.missing() != null)
+                        .set("attidentity", identity(column))
+                        .set("attgenerated", column.isGenerated() ? "s" : "")
+                        .set(
+                                "atttypid",
+                                column.domain() == 0 ? column.type().oid() : column.domain());
+            }
+            for (IndexDescriptor index : visibleIndexes(table)) {
+                indexColumns(rows, table, index);
+            }
+        }
+        for (TablePart part : schema.parts()) {
+            columns(rows, part.oid(), part.columns());
+        }
+        for (ViewDescriptor view : schema.views()) {
+            columns(rows, view.oid(), view.columns());
+        }
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.CompositeType made) {
+                for (SqlType.Field field : made.fields()) {
+                    column(
+                            rows,
+                            made.relationOid(),
+                            field.number(),
+                            new ViewColumn(field.name(), field.type(), false));
+                }
+            }
+        }
+        for (SequenceDescriptor sequence : schema.sequences()) {
+            columns(rows, sequence.oid(), SequenceColumns.ALL);
+        }
+    }
+
+    private void columns(RowSet rows, long relation, List<? extends RelationColumn> columns) {
+        for (int i = 0; i < columns.size(); i++) {
+            column(rows, relation, i + 1, columns.get(i));
+        }
+    }
+
+    private void indexColumns(RowSet rows, TableDescriptor table, IndexDescriptor index) {
+        List<ColumnDescriptor> columns = table.columnsOf(index);
+        List<String> names =
+                IndexDescriptor.columnNames(columns.stream().map(ColumnDescriptor::name).toList());
+        for (int i = 0; i < names.size(); i++) {
+            column(rows, index.oid(), i + 1, columns.get(i))
+                    .set("attname", names.get(i))
+                    .set("attnotnull", false);
+        }
+    }
+
+    private RowSet.Row column(RowSet rows, long relation, int number, RelationColumn column) {
+        SqlType type = column.type();
+        TypeTable.Entry entry = types.of(type);
+        return rows.row()
+                .set("attrelid", relation)
+                .set("attname", column.name())
+                .set("atttypid", type.oid())
+                .set("attstattarget", -1)
+                .set("attlen", type.lengthBytes())
+                .set("attnum", number)
+                .set("attndims", type.isArray() ? 1 : 0)
+                .set("attcacheoff", -1)
+                .set("atttypmod", type.typmod())
+                .set("attbyval", entry.byValue())
+                .set("attalign", entry.align())
+                .set("attstorage", entry.storage())
+                .set("attnotnull", column.notNull())
+                .set("attislocal", true)
+                .set("attcollation", entry.collation());
+    }
+
+    private static void defaults(Schema schema, RowSet rows) {
+        for (TableDescriptor table : schema.tables()) {
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                if (hasDefault(column)) {
+                    rows.row()
+                            .set("oid", Oids.columnDefault(table.oid(), column.id()))
+                            .set("adrelid", table.oid())
+                            .set("adnum", column.id())
+                            .set("adbin", column.defaultSql());
+                }
+            }
+        }
+    }
+
+    private static void comments(Schema schema, RowSet rows) {
+        schema.comments()
+                .forEach((target, text) ->
+                        rows.row()
+                                .set("objoid", target.objectOid())
+                                .set("classoid", target.classOid())
+                                .set("objsubid", target.subId())
+                                .set("description", text));
+    }
+
+    /// An identity column's next value is no default in PostgreSQL's sense.
+    static boolean hasDefault(ColumnDescriptor column) {
+        return column.defaultSql() != null && column.identity() == Identity.NONE;
+    }
+
+    private static String identity(ColumnDescriptor column) {
+        return switch (column.identity()) {
+            case NONE -> "";
+            case ALWAYS -> "a";
+            case BY_DEFAULT -> "d";
+        };
+    }
+}

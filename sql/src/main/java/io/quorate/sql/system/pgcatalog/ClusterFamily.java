@@ -1,0 +1,170 @@
+package io.quorate.sql.system.pgcatalog;
+
+import static io.quorate.sql.catalog.Schema.PG_CATALOG;
+
+import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.OpenCursor;
+import io.quorate.sql.catalog.SystemView.PreparedStatement;
+import io.quorate.sql.catalog.SystemView.Setting;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.List;
+
+/// What stands above tables: schemas, the database, the role, tablespaces, languages, settings.
+public final class ClusterFamily {
+    /// PostgreSQL's number of UTF8.
+    private static final long UTF8 = 6;
+
+    private final String database;
+    private final RoleFamily roles;
+
+    public ClusterFamily(String database, RoleFamily roles) {
+        this.roles = roles;
+        this.database = database;
+    }
+
+    public void register(Contents contents) {
+        contents.ofSchema(PG_CATALOG, "pg_namespace", this::namespaces);
+        contents.ofSchema(PG_CATALOG, "pg_database", (schema, rows) -> databases(rows));
+        contents.ofSchema(PG_CATALOG, "pg_tablespace", (schema, rows) -> tablespaces(rows));
+        contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
+        contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
+        contents.ofSession(PG_CATALOG, "pg_prepared_statements", ClusterFamily::preparedStatements);
+        contents.ofSession(PG_CATALOG, "pg_cursors", ClusterFamily::cursors);
+        contents.ofSession(PG_CATALOG, "pg_stat_activity", ClusterFamily::sessions);
+    }
+
+    private void namespaces(Schema schema, RowSet rows) {
+        Oids.schemas(schema)
+                .forEach((name, oid) ->
+                        rows.row()
+                                .set("oid", oid)
+                                .set("nspname", name)
+                                .set("nspowner", RoleFamily.owner(schema, oid))
+                                .set("nspacl", roles.rights(schema, oid, 0)));
+    }
+
+    private void databases(RowSet rows) {
+        rows.row()
+                .set("oid", Oids.DATABASE)
+                .set("datname", database)
+                .set("datdba", Oids.SUPERUSER)
+                .set("encoding", UTF8)
+                .set("datlocprovider", "c")
+                .set("datallowconn", true)
+                .set("datconnlimit", -1)
+                .set("dattablespace", Oids.DEFAULT_TABLESPACE)
+                .set("datcollate", "C")
+                .set("datctype", "C");
+    }
+
+    private static void tablespaces(RowSet rows) {
+        tablespace(rows, Oids.DEFAULT_TABLESPACE, "pg_default");
+        tablespace(rows, 1664, "pg_global");
+    }
+
+    private static void tablespace(RowSet rows, long oid, String name) {
+        rows.row().set("oid", oid).set("spcname", name).set("spcowner", Oids.SUPERUSER);
+    }
+
+    private static void languages(RowSet rows) {
+        language(rows, Oids.INTERNAL_LANGUAGE, "internal", false);
+        language(rows, 13, "c", false);
+        language(rows, 14, "sql", true);
+    }
+
+    private static void language(RowSet rows, long oid, String name, boolean trusted) {
+        rows.row()
+                .set("oid", oid)
+                .set("lanname", name)
+                .set("lanowner", Oids.SUPERUSER)
+                .set("lanpltrusted", trusted);
+    }
+
+    /// A session that waits, waits for its client.
+    private static void sessions(SystemContext context, RowSet rows) {
+        for (SessionActivity session : context.sessions().get()) {
+            RowSet.Row row =
+                    rows.row()
+                            .set("datid", Oids.DATABASE)
+                            .set("datname", context.database())
+                            .set("pid", session.processId())
+                            .set("usesysid", Oids.SUPERUSER)
+                            .set("usename", session.user())
+                            .set("application_name", session.application())
+                            .set("backend_start", session.startMicros())
+                            .set("state_change", session.changeMicros())
+                            .set("state", session.state().toString())
+                            .set("query", session.query())
+                            .set("backend_type", "client backend");
+            if (session.address() != null) {
+                row.set(
+                                "client_addr",
+                                TypeText.decode(
+                                        NetworkTypes.INET,
+                                        session.address(),
+                                        SessionFormat.DEFAULT))
+                        .set("client_port", session.port());
+            }
+            if (session.transactionMicros() != 0) {
+                row.set("xact_start", session.transactionMicros());
+            }
+            if (session.queryMicros() != 0) {
+                row.set("query_start", session.queryMicros());
+            }
+            if (session.state() != SessionActivity.State.ACTIVE) {
+                row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
+            }
+        }
+    }
+
+    private static void preparedStatements(SystemContext context, RowSet rows) {
+        for (PreparedStatement statement : context.prepared().get()) {
+            List<Long> types =
+                    statement.parameterTypes().stream().map(type -> (long) type.oid()).toList();
+            rows.row()
+                    .set("name", statement.name())
+                    .set("statement", statement.text())
+                    .set("prepare_time", statement.micros())
+                    .set("parameter_types", SqlArray.of(SqlType.REGTYPE, types))
+                    .set("from_sql", statement.fromSql())
+                    .set("generic_plans", statement.genericPlans())
+                    .set("custom_plans", statement.customPlans());
+        }
+    }
+
+    private static void cursors(SystemContext context, RowSet rows) {
+        for (OpenCursor cursor : context.cursors().get()) {
+            rows.row()
+                    .set("name", cursor.name())
+                    .set("statement", cursor.text())
+                    .set("is_holdable", cursor.holdable())
+                    .set("is_binary", false)
+                    .set("is_scrollable", cursor.scrollable())
+                    .set("creation_time", cursor.micros());
+        }
+    }
+
+    private static void settings(SystemContext context, RowSet rows) {
+        for (Setting setting : context.settings().get()) {
+            rows.row()
+                    .set("name", setting.name())
+                    .set("setting", setting.value())
+                    .set("category", "Quorate")
+                    .set("short_desc", setting.description())
+                    .set("context", setting.changeable() ? "user" : "internal")
+                    .set("vartype", "string")
+                    .set("source", setting.isDefault() ? "default" : "session")
+                    .set("boot_val", setting.defaultValue())
+                    .set("reset_val", setting.startValue())
+                    .set("pending_restart", false);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.Shape;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// What computes the rows of each relation. A relation for which nothing is registered is empty: we
+/// have no objects of its kind.
+public final class Contents {
+    private final Map<
+                    String, Function<Shape, Function<SystemContext, Iterable<@Nullable Object[]>>>>
+            makers = new LinkedHashMap<>();
+
+    private final Function<SystemContext, Definitions> definitions;
+
+    public Contents(Function<SystemContext, Definitions> definitions) {
+        this.definitions = definitions;
+    }
+
+    /// Fills in rows that show stored definitions.
+    @FunctionalInterface
+    public interface OfDefinitions {
+        void fill(Schema schema, Definitions definitions, RowSet rows);
+    }
+
+    /// Fills in the rows of one relation.
+    @FunctionalInterface
+    public interface OfSchema {
+        void fill(Schema schema, RowSet rows);
+    }
+
+    /// Fills in rows that depend on the session, too.
+    @FunctionalInterface
+    interface OfSession {
+        void fill(SystemContext context, RowSet rows);
+    }
+
+    /// Rows that follow from the schema alone; they are kept until another schema is asked for.
+    public void ofSchema(String schemaName, String relation, OfSchema content) {
+        put(
+                schemaName,
+                relation,
+                shape -> new KeptRows<>(shape, SystemContext::schema, content::fill)::rows);
+    }
+
+    /// Rows that are kept until the schema, or the reader's search path or formats, differ.
+    public void ofDefinitions(String schemaName, String relation, OfDefinitions content) {
+        put(
+                schemaName,
+                relation,
+                shape ->
+                        new KeptRows<>(
+                                        shape,
+                                        definitions,
+                                        (shown, rows) ->
+                                                content.fill(shown.names().schema(), shown, rows))
+                                ::rows);
+    }
+
+    void ofSession(String schemaName, String relation, OfSession content) {
+        put(
+                schemaName,
+                relation,
+                shape ->
+                        context -> {
+                            RowSet rows = new RowSet(shape);
+                            content.fill(context, rows);
+                            return rows.rows();
+                        });
+    }
+
+    /// The view of that shape.
+    public SystemView view(Shape shape) {
+        var maker = makers.remove(shape.schema() + "." + shape.name());
+        return new SystemView(
+                shape.oid(),
+                shape.schema(),
+                shape.name(),
+                shape.columns(),
+                maker == null ? _ -> List.of() : maker.apply(shape));
+    }
+
+    /// To be called when all views are made.
+    public void checkAllUsed() {
+        Check.that(makers.isEmpty(), "each content has its relation: %s", makers.keySet());
+    }
+
+    private void put(
+            String schemaName,
+            String relation,
+            Function<Shape, Function<SystemContext, Iterable<@Nullable Object[]>>> maker) {
+        var before = makers.put(schemaName + "." + relation, maker);
+        Check.that(before == null, "%s is registered once", relation);
+    }
+
+    /// The rows for the key asked for last. Sessions share them and nobody changes them.
+    private static final class KeptRows<K> {
+        private final Shape shape;
+        private final Function<SystemContext, K> keyOf;
+        private final BiConsumer<K, RowSet> content;
+        private final AtomicReference<@Nullable Kept> kept = new AtomicReference<>();
+
+        private record Kept(Object key, List<@Nullable Object[]> rows) {}
+
+        KeptRows(Shape shape, Function<SystemContext, K> keyOf, BiConsumer<K, RowSet> content) {
+            this.shape = shape;
+            this.keyOf = keyOf;
+            this.content = content;
+        }
+
+        Iterable<@Nullable Object[]> rows(SystemContext context) {
+            K key = keyOf.apply(context);
+            Kept last = kept.get();
+            if (last == null || !last.key().equals(key)) {
+                RowSet rows = new RowSet(shape);
+                content.accept(key, rows);
+                last = new Kept(key, new ArrayList<>(rows.rows()));
+                kept.set(last);
+            }
+            return last.rows();
+        }
+    }
+}

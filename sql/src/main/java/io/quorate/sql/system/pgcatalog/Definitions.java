@@ -1,0 +1,220 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.DefinitionBinder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Derived;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Compound;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.stored.Sources;
+import io.quorate.sql.system.pgcatalog.ObjectIndex.OfTable;
+import io.quorate.sql.type.SessionFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Objects as the statements that would make them.
+public record Definitions(CatalogNames names, SessionFormat format, Binder binder) {
+
+    /// The statement for an index, or one of its columns.
+    ///
+    /// @param column from 1, 0 for the whole
+    /// @param pretty with the table's name as short as the search path allows
+    public @Nullable String index(long oid, int column, boolean pretty) {
+        OfTable<IndexDescriptor> found = names.objects().index(oid);
+        if (found == null) {
+            return null;
+        }
+        List<ColumnDescriptor> all = found.table().columnsOf(found.part());
+        if (column > 0) {
+            return column > all.size() ? null : indexed(all.get(column - 1), found.table(), pretty);
+        }
+        String predicate = IndexFamily.predicate(found.table(), found.part());
+        return "CREATE "
+                + (found.part().isDistinct() ? "UNIQUE " : "")
+                + "INDEX "
+                + Identifiers.quote(found.part().name())
+                + " ON "
+                + tableName(found.table(), pretty)
+                + " USING btree ("
+                + IntStream.range(0, found.part().orders().size())
+                        .mapToObj(i ->
+                                indexed(all.get(i), found.table(), pretty)
+                                        + found.part().orders().get(i).sql())
+                        .collect(Collectors.joining(", "))
+                + ")"
+                + included(found)
+                + (predicate == null
+                        ? ""
+                        : " WHERE " + expression(predicate, found.table(), pretty));
+    }
+
+    private static String included(OfTable<IndexDescriptor> index) {
+        List<Integer> ids = index.part().includedIds();
+        return ids.isEmpty() ? "" : " INCLUDE (" + columnList(columns(index.table(), ids)) + ")";
+    }
+
+    private String indexed(ColumnDescriptor column, TableDescriptor table, boolean pretty) {
+        String sql = column.defaultSql();
+        return column.isHidden() && sql != null
+                ? Deparser.element(stored().deparse(sql, table), pretty)
+                : Identifiers.quote(column.name());
+    }
+
+    DefinitionBinder stored() {
+        return binder.definitions(new BindContext(names.schema(), names.searchPath(), format));
+    }
+
+    /// Null for what is no view, and for a temporary view whose sources another session has dropped.
+    public @Nullable String view(long oid, boolean pretty) {
+        for (Derived view : names.schema().derived()) {
+            if (view.oid() == oid
+                    && (!Schema.isTemporary(view.relation().schema())
+                            || Sources.exist(view.query(), names.schema()))) {
+                List<? extends RelationColumn> columns =
+                        view.relation() instanceof TableDescriptor table
+                                ? table.visibleColumns()
+                                : view.relation().columns();
+                return AstPrinter.definition(
+                                stored().deparse(
+                                                view.query(),
+                                                columns.stream()
+                                                        .map(RelationColumn::name)
+                                                        .toList()),
+                                pretty)
+                        + ";";
+            }
+        }
+        return null;
+    }
+
+    /// A constraint: a check or foreign key by its own oid, a key by that of its index.
+    public @Nullable String constraint(long oid, boolean pretty) {
+        OfTable<CheckDescriptor> check = names.objects().check(oid);
+        if (check != null) {
+            return "CHECK ("
+                    + expression(check.part().expressionSql(), check.table(), pretty)
+                    + ")";
+        }
+        for (TypeDescriptor type : names.schema().types()) {
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                for (CheckDescriptor each : domain.checks()) {
+                    if (each.oid() == oid) {
+                        return "CHECK (" + expression(each.expressionSql(), null, pretty) + ")";
+                    }
+                }
+            }
+        }
+        OfTable<ForeignKeyDescriptor> foreignKey = names.objects().foreignKey(oid);
+        if (foreignKey != null) {
+            return foreignKey(foreignKey.table(), foreignKey.part());
+        }
+        OfTable<IndexDescriptor> key = names.objects().index(oid);
+        if (key == null || IndexFamily.constraintName(key.part()) == null) {
+            return null;
+        }
+        return (key.part().primary() ? "PRIMARY KEY (" : "UNIQUE (")
+                + columnList(IndexFamily.columns(key.table(), key.part()))
+                + ")"
+                + included(key)
+                + key.part().deferral().sql();
+    }
+
+    private @Nullable String foreignKey(TableDescriptor table, ForeignKeyDescriptor key) {
+        TableDescriptor referenced = names.schema().table(key.referencedTable());
+        if (referenced == null) {
+            return null;
+        }
+        StringBuilder sql = new StringBuilder("FOREIGN KEY (");
+        sql.append(columnList(columns(table, key.columnIds())))
+                .append(") REFERENCES ")
+                .append(names.relationName(referenced.oid()))
+                .append('(')
+                .append(columnList(columns(referenced, key.referencedColumnIds())))
+                .append(')');
+        if (key.full()) {
+            sql.append(" MATCH FULL");
+        }
+        if (key.onUpdate() != Action.NO_ACTION) {
+            sql.append(" ON UPDATE ").append(key.onUpdate().sql());
+        }
+        if (key.onDelete() != Action.NO_ACTION) {
+            sql.append(" ON DELETE ").append(key.onDelete().sql());
+        }
+        if (!key.onDeleteColumnIds().isEmpty()) {
+            sql.append(" (")
+                    .append(columnList(columns(table, key.onDeleteColumnIds())))
+                    .append(')');
+        }
+        return sql.append(key.deferral().sql()).toString();
+    }
+
+    private static List<ColumnDescriptor> columns(TableDescriptor table, List<Integer> ids) {
+        return ids.stream().map(id -> table.columns().get(table.positionOf(id))).toList();
+    }
+
+    /// @param table null for an expression of a domain
+    public @Nullable String expression(
+            @Nullable String sql, @Nullable TableDescriptor table, boolean pretty) {
+        if (sql == null) {
+            return null;
+        }
+        Expression shown = stored().deparse(sql, table);
+        return table == null
+                ? AstPrinter.domainDefinition(shown, pretty)
+                : AstPrinter.definition(shown, pretty);
+    }
+
+    /// A value of a `pg_node_tree` column: a partition bound, or stored expressions separated by commas.
+    public @Nullable String nodeTree(String tree, long relationOid, boolean pretty) {
+        Relation relation = names.schema().relation(relationOid);
+        if (tree.equals("DEFAULT") || tree.startsWith("FOR VALUES ")) {
+            return relation instanceof TablePart part ? PartitionFamily.bound(part, this) : tree;
+        }
+        TableDescriptor table =
+                relation instanceof TablePart part
+                        ? part.table()
+                        : names.schema().table(relationOid);
+        List<@Nullable String> shown = new ArrayList<>();
+        for (Expression each :
+                ((Compound.Row) Parser.parseExpression("ROW(" + tree + ")")).elements()) {
+            String sql = AstPrinter.expression(each);
+            shown.add(
+                    expression(
+                            UnboundText.isMarked(tree) ? UnboundText.mark(sql) : sql,
+                            table,
+                            pretty));
+        }
+        return String.join(", ", shown);
+    }
+
+    private @Nullable String tableName(TableDescriptor table, boolean pretty) {
+        return pretty
+                ? names.relationName(table.oid())
+                : Identifiers.quote(List.of(table.schema(), table.name()));
+    }
+
+    private static String columnList(List<ColumnDescriptor> columns) {
+        return columns.stream()
+                .map(column -> Identifiers.quote(column.name()))
+                .collect(Collectors.joining(", "));
+    }
+}

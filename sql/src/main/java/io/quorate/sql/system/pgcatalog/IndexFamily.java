@@ -1,0 +1,299 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.Resources;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.TypeTable;
+import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// pg_index, pg_constraint and what indexes are made of: access methods, operator classes.
+public final class IndexFamily {
+    private final TypeTable types;
+    private final Map<Long, Long> operatorClasses = new LinkedHashMap<>();
+
+    public IndexFamily(TypeTable types) {
+        this.types = types;
+        for (String[] row : Resources.table("operator-classes.tsv")) {
+            if (row[4].equals("t")) {
+                operatorClasses.put(Long.parseLong(row[3]), Long.parseLong(row[0]));
+            }
+        }
+    }
+
+    public void register(Contents contents) {
+        contents.ofSchema(Schema.PG_CATALOG, "pg_index", this::indexes);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", IndexFamily::constraints);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_am", (schema, rows) -> accessMethods(rows));
+        contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", (schema, rows) -> classes(rows));
+        contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", (schema, rows) -> families(rows));
+    }
+
+    private void indexes(Schema schema, RowSet rows) {
+        for (TableDescriptor table : schema.tables()) {
+            for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
+                List<ColumnDescriptor> columns = columns(table, index);
+                List<ColumnDescriptor> all = table.columnsOf(index);
+                rows.row()
+                        .set("indexrelid", index.oid())
+                        .set("indrelid", table.oid())
+                        .set("indnatts", all.size())
+                        .set("indnkeyatts", columns.size())
+                        .set("indisunique", index.isDistinct())
+                        .set("indisprimary", index.primary())
+                        .set("indimmediate", !index.deferral().isDeferrable())
+                        .set("indisvalid", true)
+                        .set("indisready", true)
+                        .set("indislive", true)
+                        .set(
+                                "indkey",
+                                vector(
+                                        SqlType.INT2,
+                                        all,
+                                        column -> column.isHidden() ? 0 : column.id()))
+                        .set("indexprs", expressions(columns))
+                        .set("indpred", predicate(table, index))
+                        .set("indcollation", vector(SqlType.OID, columns, this::collation))
+                        .set("indclass", vector(SqlType.OID, columns, this::operatorClass))
+                        .set(
+                                "indoption",
+                                SqlArray.vector(
+                                        SqlType.INT2,
+                                        index.orders().stream()
+                                                .map(order -> (long) order.options())
+                                                .toArray()));
+            }
+        }
+    }
+
+    private static @Nullable String expressions(List<ColumnDescriptor> columns) {
+        List<String> texts = new ArrayList<>();
+        for (ColumnDescriptor column : columns) {
+            if (column.isHidden() && column.defaultSql() != null) {
+                texts.add(column.defaultSql());
+            }
+        }
+        return texts.isEmpty() ? null : String.join(", ", texts);
+    }
+
+    /// The condition of a partial index.
+    static @Nullable String predicate(TableDescriptor table, IndexDescriptor index) {
+        int position = table.positionOf(index.predicateId());
+        return position < 0 ? null : table.columns().get(position).defaultSql();
+    }
+
+    /// What an index goes by.
+    public static List<ColumnDescriptor> columns(TableDescriptor table, IndexDescriptor index) {
+        List<ColumnDescriptor> columns = new ArrayList<>();
+        for (int position : table.positionsOf(index)) {
+            columns.add(table.columns().get(position));
+        }
+        return columns;
+    }
+
+    private static SqlArray vector(
+            SqlType element,
+            List<ColumnDescriptor> columns,
+            ToLongFunction<ColumnDescriptor> value) {
+        @Nullable Object[] values = new Object[columns.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = value.applyAsLong(columns.get(i));
+        }
+        return SqlArray.vector(element, values);
+    }
+
+    private long collation(ColumnDescriptor column) {
+        return types.of(column.type()).collation();
+    }
+
+    /// A type without a class of its own is compared as text or as an array.
+    private long operatorClass(ColumnDescriptor column) {
+        SqlType type = column.type();
+        SqlType opened =
+                switch (type.kind()) {
+                    case VARCHAR -> SqlType.TEXT;
+                    case ARRAY -> SqlType.ANYARRAY;
+                    case OID -> SqlType.OID;
+                    case CUSTOM -> type.sameTypeAs(NetworkTypes.CIDR) ? NetworkTypes.INET : type;
+                    case RANGE -> RangeTypes.ANYRANGE;
+                    case MULTIRANGE -> RangeTypes.ANYMULTIRANGE;
+                    case ENUM -> SqlType.ANYENUM;
+                    case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC, TEXT, BPCHAR -> type;
+                    case CHAR, NAME, BYTEA, DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> type;
+                    case TIMETZ, BIT, VARBIT, UNSIGNED8, MONEY -> type;
+                    case INTERVAL,
+                            UUID,
+                            JSON,
+                            JSONB,
+                            JSONPATH,
+                            VECTOR,
+                            RECORD,
+                            UNKNOWN,
+                            VOID,
+                            PSEUDO ->
+                            type;
+                };
+        Long oid = operatorClasses.get((long) opened.oid());
+        return Check.present(oid, "indexed types have an operator class: " + type.name());
+    }
+
+    private static void constraints(Schema schema, RowSet rows) {
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                for (CheckDescriptor check : domain.checks()) {
+                    constraint(
+                                    rows,
+                                    Oids.schema(schema, domain.schema()),
+                                    check.oid(),
+                                    check.name(),
+                                    "c")
+                            .set("contypid", domain.oid())
+                            .set("conbin", check.expressionSql());
+                }
+            }
+        }
+        for (TableDescriptor table : schema.tables()) {
+            for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
+                String name = constraintName(index);
+                if (name != null) {
+                    constraint(schema, rows, table, index.oid(), name, index.primary() ? "p" : "u")
+                            .set("conindid", index.oid())
+                            .set("condeferrable", index.deferral().isDeferrable())
+                            .set("condeferred", index.deferral() == Deferral.INITIALLY_DEFERRED)
+                            .set("conkey", numbers(columns(table, index)))
+                            .set("connoinherit", true);
+                }
+            }
+            for (CheckDescriptor check : table.checks()) {
+                constraint(schema, rows, table, check.oid(), check.name(), "c")
+                        .set("conkey", numbers(mentioned(table, check)))
+                        .set("conbin", check.expressionSql());
+            }
+            for (ForeignKeyDescriptor key : table.foreignKeys()) {
+                foreignKey(schema, rows, table, key);
+            }
+        }
+    }
+
+    private static void foreignKey(
+            Schema schema, RowSet rows, TableDescriptor table, ForeignKeyDescriptor key) {
+        RowSet.Row row =
+                constraint(schema, rows, table, key.oid(), key.name(), "f")
+                        .set("conindid", key.referencedIndex())
+                        .set("confrelid", key.referencedTable())
+                        .set("confupdtype", key.onUpdate().code())
+                        .set("confdeltype", key.onDelete().code())
+                        .set("confmatchtype", key.full() ? "f" : "s")
+                        .set("conkey", numbersOf(key.columnIds()))
+                        .set("confkey", numbersOf(key.referencedColumnIds()))
+                        .set("condeferrable", key.deferral().isDeferrable())
+                        .set("condeferred", key.deferral() == Deferral.INITIALLY_DEFERRED)
+                        .set("connoinherit", true);
+        if (!key.onDeleteColumnIds().isEmpty()) {
+            row.set("confdelsetcols", numbersOf(key.onDeleteColumnIds()));
+        }
+    }
+
+    private static SqlArray numbersOf(List<Integer> ids) {
+        return SqlArray.of(SqlType.INT2, ids.stream().map(id -> (long) id).toList());
+    }
+
+    /// The constraint that an index serves, null for a plain index. It goes by the index's oid.
+    public static @Nullable String constraintName(IndexDescriptor index) {
+        if (index.constraint() != null) {
+            return index.constraint();
+        }
+        return index.primary() ? index.name() : null;
+    }
+
+    private static RowSet.Row constraint(
+            Schema schema, RowSet rows, TableDescriptor table, long oid, String name, String type) {
+        return constraint(rows, Oids.schema(schema, table.schema()), oid, name, type)
+                .set("conrelid", table.oid());
+    }
+
+    private static RowSet.Row constraint(
+            RowSet rows, long namespace, long oid, String name, String type) {
+        return rows.row()
+                .set("oid", oid)
+                .set("conname", name)
+                .set("connamespace", namespace)
+                .set("contype", type)
+                .set("convalidated", true)
+                .set("confupdtype", " ")
+                .set("confdeltype", " ")
+                .set("confmatchtype", " ")
+                .set("conislocal", true);
+    }
+
+    private static SqlArray numbers(List<ColumnDescriptor> columns) {
+        return SqlArray.of(
+                SqlType.INT2, columns.stream().map(column -> (long) column.id()).toList());
+    }
+
+    /// The columns that a check speaks of.
+    public static List<ColumnDescriptor> mentioned(TableDescriptor table, CheckDescriptor check) {
+        return table.visibleColumns().stream()
+                .filter(column ->
+                        StoredExpressions.namesColumn(check.expressionSql(), column.name()))
+                .toList();
+    }
+
+    private static void accessMethods(RowSet rows) {
+        accessMethod(rows, Oids.HEAP, "heap", 3, "t");
+        accessMethod(rows, Oids.BTREE, "btree", 330, "i");
+    }
+
+    private static void accessMethod(
+            RowSet rows, long oid, String name, long handler, String type) {
+        rows.row()
+                .set("oid", oid)
+                .set("amname", name)
+                .set("amhandler", handler)
+                .set("amtype", type);
+    }
+
+    private static void classes(RowSet rows) {
+        for (String[] row : Resources.table("operator-classes.tsv")) {
+            rows.row()
+                    .set("oid", Long.parseLong(row[0]))
+                    .set("opcmethod", Oids.BTREE)
+                    .set("opcname", row[1])
+                    .set("opcnamespace", Oids.PG_CATALOG)
+                    .set("opcowner", Oids.SUPERUSER)
+                    .set("opcfamily", Long.parseLong(row[2]))
+                    .set("opcintype", Long.parseLong(row[3]))
+                    .set("opcdefault", row[4].equals("t"));
+        }
+    }
+
+    private static void families(RowSet rows) {
+        for (String[] row : Resources.table("operator-families.tsv")) {
+            rows.row()
+                    .set("oid", Long.parseLong(row[0]))
+                    .set("opfmethod", Oids.BTREE)
+                    .set("opfname", row[1])
+                    .set("opfnamespace", Oids.PG_CATALOG)
+                    .set("opfowner", Oids.SUPERUSER);
+        }
+    }
+}

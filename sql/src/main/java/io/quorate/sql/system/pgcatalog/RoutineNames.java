@@ -1,0 +1,143 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.function.Routine;
+import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.function.SqlOperator;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.type.RowTypes;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Functions and operators by oid and name, those of `support-functions.tsv` included.
+public final class RoutineNames {
+    private final Functions functions;
+    private final Map<Long, String> supportNames = new LinkedHashMap<>();
+    private final Map<String, Long> supportOids = new LinkedHashMap<>();
+
+    public RoutineNames(Functions functions) {
+        this.functions = functions;
+        for (SupportFunction function : SupportFunction.all()) {
+            supportNames.put(function.oid(), function.name());
+            supportOids.put(function.name(), function.oid());
+        }
+    }
+
+    @Nullable String name(long oid) {
+        Routine routine = functions.byOid((int) oid);
+        return routine != null ? routine.name() : supportNames.get(oid);
+    }
+
+    /// Such as `lower(text)`.
+    @Nullable String signature(long oid) {
+        Routine routine = functions.byOid((int) oid);
+        if (routine == null) {
+            String name = supportNames.get(oid);
+            return name == null ? null : name + "(internal)";
+        }
+        List<String> types = routine.argumentTypes().stream().map(SqlType::format).toList();
+        return routine.name() + "(" + String.join(",", types) + ")";
+    }
+
+    /// Null where there is no function of that name or more than one.
+    @Nullable Long oid(String name) {
+        List<Routine> named = functions.named(name);
+        if (named.size() == 1) {
+            return (long) named.getFirst().oid();
+        }
+        return supportOids.get(name);
+    }
+
+    public @Nullable String operatorName(long oid) {
+        SqlOperator operator = functions.operators().byOid((int) oid);
+        return operator == null ? null : operator.symbol();
+    }
+
+    /// As `pg_get_function_result` says it.
+    public @Nullable String result(long oid) {
+        Routine routine = functions.byOid((int) oid);
+        if (routine == null) {
+            return null;
+        }
+        String type = routine.resultType().format();
+        return routine instanceof SqlFunction function && function.returnsSet()
+                ? "SETOF " + type
+                : type;
+    }
+
+    /// As `pg_get_function_arguments` says it.
+    ///
+    /// @param withDefaults or as `pg_get_function_identity_arguments`
+    public @Nullable String arguments(long oid, boolean withDefaults) {
+        Routine routine = functions.byOid((int) oid);
+        if (!(routine instanceof SqlFunction function)) {
+            return routine == null ? null : arguments(routine);
+        }
+        List<String> arguments = new ArrayList<>();
+        for (Parameter parameter : parameters(function)) {
+            arguments.add(parameter.text(withDefaults));
+        }
+        return String.join(", ", arguments);
+    }
+
+    /// A parameter of a function.
+    ///
+    /// @param mode `i` in, `v` variadic, `o` out
+    /// @param defaultText null where it has none
+    record Parameter(@Nullable String name, SqlType type, char mode, @Nullable String defaultText) {
+        String text(boolean withDefault) {
+            StringBuilder text = new StringBuilder(mode == 'v' ? "VARIADIC " : "");
+            text.append(mode == 'o' ? "OUT " : "").append(name == null ? "" : name + " ");
+            text.append(type.withTypmod(-1).format());
+            if (withDefault && defaultText != null) {
+                boolean quoted = type.sameTypeAs(SqlType.TEXT);
+                text.append(" DEFAULT ");
+                text.append(quoted ? "'" + defaultText + "'::text" : defaultText);
+            }
+            return text.toString();
+        }
+    }
+
+    static List<Parameter> parameters(SqlFunction function) {
+        List<Parameter> parameters = new ArrayList<>();
+        List<String> names = function.parameters().names();
+        List<String> defaults = function.parameters().defaults();
+        int count = function.argumentTypes().size();
+        for (int i = 0; i < count; i++) {
+            int ofDefault = i - (count - defaults.size());
+            parameters.add(
+                    new Parameter(
+                            i < names.size() ? names.get(i) : null,
+                            function.argumentTypes().get(i),
+                            function.variadic() && i == count - 1 ? 'v' : 'i',
+                            ofDefault < 0 ? null : defaults.get(ofDefault)));
+        }
+        String output = function.parameters().output();
+        List<RowTypes.Field> fields = RowTypes.fieldsOf(function.resultType());
+        if (output != null) {
+            parameters.add(new Parameter(output, function.resultType(), 'o', null));
+        } else if (fields != null && function.resultType().sameTypeAs(SqlType.RECORD)) {
+            fields.forEach(
+                    field -> parameters.add(new Parameter(field.name(), field.type(), 'o', null)));
+        }
+        return parameters;
+    }
+
+    public boolean exists(long oid) {
+        return name(oid) != null;
+    }
+
+    private static String arguments(Routine routine) {
+        List<String> arguments = new ArrayList<>();
+        for (SqlType type : routine.argumentTypes()) {
+            arguments.add(type.format());
+        }
+        if (routine.variadic()) {
+            arguments.add("VARIADIC " + arguments.removeLast());
+        }
+        return String.join(", ", arguments);
+    }
+}

@@ -1,0 +1,157 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.system.view.Resources;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.TypeTable;
+import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
+import org.jspecify.annotations.Nullable;
+
+/// pg_type and the collations that its rows refer to.
+public final class TypeFamily {
+    private static final int DOMAIN_IN = 2597;
+    private static final int DOMAIN_RECEIVE = 2598;
+
+    private final TypeTable types;
+
+    public TypeFamily(TypeTable types) {
+        this.types = types;
+    }
+
+    public void register(Contents contents) {
+        contents.ofDefinitions(Schema.PG_CATALOG, "pg_type", this::types);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_enum", TypeFamily::labels);
+        contents.ofSchema(Schema.PG_CATALOG, "pg_range", (schema, rows) -> ranges(rows));
+        contents.ofSchema(Schema.PG_CATALOG, "pg_collation", (schema, rows) -> collations(rows));
+    }
+
+    private void types(Schema schema, Definitions definitions, RowSet rows) {
+        for (SqlType type : Types.all()) {
+            type(rows, type, types.of(type));
+        }
+        for (TypeDescriptor made : schema.types()) {
+            long namespace = Oids.schema(schema, made.schema());
+            TypeTable.Entry entry = types.of(made.type());
+            RowSet.Row row =
+                    type(rows, made.type(), entry)
+                            .set("oid", made.oid())
+                            .set("typname", made.name())
+                            .set("typnamespace", namespace)
+                            .set("typarray", made.arrayOid());
+            if (made instanceof TypeDescriptor.DomainType domain) {
+                row.set("typtype", "d")
+                        .set("typinput", DOMAIN_IN)
+                        .set("typreceive", DOMAIN_RECEIVE)
+                        .set("typispreferred", false)
+                        .set("typarray", made.arrayOid())
+                        .set("typbasetype", domain.type().oid())
+                        .set("typtypmod", domain.type().typmod())
+                        .set("typnotnull", domain.notNull())
+                        .set("typdefaultbin", domain.defaultSql())
+                        .set(
+                                "typdefault",
+                                definitions.expression(domain.defaultSql(), null, false));
+            }
+            if (made instanceof TypeDescriptor.CompositeType composite) {
+                row.set("typrelid", composite.relationOid());
+            }
+            SqlType array = SqlType.arrayOf(made.type());
+            if (array != null) {
+                type(rows, array, TypeTable.ofArray(made.oid()))
+                        .set("oid", made.arrayOid())
+                        .set("typname", "_" + made.name())
+                        .set("typnamespace", namespace);
+            }
+        }
+    }
+
+    private static RowSet.Row type(RowSet rows, SqlType type, TypeTable.Entry entry) {
+        RowSet.Row row =
+                rows.row()
+                        .set("oid", type.oid())
+                        .set("typname", type.name())
+                        .set("typnamespace", Oids.PG_CATALOG)
+                        .set("typowner", Oids.SUPERUSER)
+                        .set("typlen", type.lengthBytes())
+                        .set("typbyval", entry.byValue())
+                        .set("typtype", entry.type())
+                        .set("typcategory", String.valueOf(type.category().code()))
+                        .set("typispreferred", type.preferred())
+                        .set("typisdefined", true)
+                        .set("typdelim", ",")
+                        .set("typelem", entry.element())
+                        .set("typarray", type.arrayOid())
+                        .set("typalign", entry.align())
+                        .set("typstorage", entry.storage())
+                        .set("typtypmod", -1)
+                        .set("typcollation", entry.collation());
+        setSupport(row, entry.support());
+        return row;
+    }
+
+    private static void labels(Schema schema, RowSet rows) {
+        for (TypeDescriptor made : schema.types()) {
+            if (made instanceof TypeDescriptor.EnumType type) {
+                for (TypeDescriptor.Label label : type.labels()) {
+                    rows.row()
+                            .set("oid", label.oid())
+                            .set("enumtypid", type.oid())
+                            .set(
+                                    "enumsortorder",
+                                    (Object) ((float) label.order() / TypeDescriptor.Label.STEP))
+                            .set("enumlabel", label.text());
+                }
+            }
+        }
+    }
+
+    private static void ranges(RowSet rows) {
+        for (String[] row : Resources.table("ranges.tsv")) {
+            SqlType type = Check.present(Types.byName(row[1]), "ranges.tsv names range types");
+            rows.row()
+                    .set("rngtypid", type.oid())
+                    .set("rngsubtype", RangeTypes.elementOf(type).oid())
+                    .set("rngmultitypid", RangeTypes.multirangeOf(type).oid())
+                    .set("rngsubopc", Long.parseLong(row[2]))
+                    .set("rngcanonical", Long.parseLong(row[3]))
+                    .set("rngsubdiff", Long.parseLong(row[4]));
+        }
+    }
+
+    private static void setSupport(RowSet.Row row, TypeTable.Support support) {
+        row.set("typinput", support.input())
+                .set("typoutput", support.output())
+                .set("typreceive", support.receive())
+                .set("typsend", support.send())
+                .set("typmodin", support.modifierIn())
+                .set("typmodout", support.modifierOut())
+                .set("typsubscript", support.subscript())
+                .set("typanalyze", support.analyze());
+    }
+
+    /// Strings are ordered by their bytes; all collations do the same.
+    private static void collations(RowSet rows) {
+        collation(rows, Oids.DEFAULT_COLLATION, "default", "d", null);
+        collation(rows, Oids.C_COLLATION, "C", "c", "C");
+        collation(rows, 951, "POSIX", "c", "POSIX");
+    }
+
+    private static void collation(
+            RowSet rows, long oid, String name, String provider, @Nullable String locale) {
+        rows.row()
+                .set("oid", oid)
+                .set("collname", name)
+                .set("collnamespace", Oids.PG_CATALOG)
+                .set("collowner", Oids.SUPERUSER)
+                .set("collprovider", provider)
+                .set("collisdeterministic", true)
+                .set("collencoding", -1)
+                .set("collcollate", locale)
+                .set("collctype", locale);
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorate.sql.system.view;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Schema;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The oids of the objects that every database has, PostgreSQL's where it has them.
+public final class Oids {
+    public static final long SUPERUSER = 10;
+    public static final long DATABASE = 5;
+
+    public static final long PG_CLASS = 1259;
+    public static final long PG_CONSTRAINT = 2606;
+    public static final long PG_ATTRDEF = 2604;
+
+    public static final long HEAP = 2;
+    public static final long BTREE = 403;
+    public static final long DEFAULT_COLLATION = 100;
+    public static final long C_COLLATION = 950;
+    public static final long INTERNAL_LANGUAGE = 12;
+    public static final long DEFAULT_TABLESPACE = 1663;
+
+    public static final long PG_CATALOG = 11;
+    static final long PUBLIC = Schema.PUBLIC_OID;
+
+    public static final String INFORMATION_SCHEMA = "information_schema";
+    static final String INTERNAL_SCHEMA = "quorate_internal";
+
+    private static final Map<String, Long> SCHEMAS =
+            Map.of(
+                    Schema.PG_CATALOG,
+                    PG_CATALOG,
+                    "pg_toast",
+                    99L,
+                    Schema.PUBLIC,
+                    PUBLIC,
+                    INFORMATION_SCHEMA,
+                    13_207L,
+                    INTERNAL_SCHEMA,
+                    13_900L);
+
+    /// More columns than a table can have.
+    private static final int COLUMNS_MAX = 1 << 11;
+
+    private Oids() {}
+
+    /// The schemas there are, by name.
+    public static Map<String, Long> schemas(Schema schema) {
+        Map<String, Long> all = new TreeMap<>(SCHEMAS);
+        schema.namespaces().forEach(namespace -> all.put(namespace.name(), namespace.oid()));
+        return all;
+    }
+
+    public static long schema(Schema schema, String name) {
+        NamespaceDescriptor namespace = schema.namespace(name);
+        return namespace != null
+                ? namespace.oid()
+                : Check.present(SCHEMAS.get(name), "a schema that exists: " + name);
+    }
+
+    /// Of the DEFAULT of a column: descriptors give it no number of its own.
+    public static long columnDefault(long table, int column) {
+        return (table * COLUMNS_MAX + column) & 0xffff_ffffL;
+    }
+}

@@ -1,0 +1,113 @@
+package io.quorate.sql.type.datetime;
+
+import io.quorate.sql.type.SessionFormat;
+import java.time.LocalDate;
+import java.time.Month;
+import java.time.Year;
+
+/// Reads dates and timestamps in the one form that programs write, `2004-10-19` and
+/// `2004-10-19 10:23:54.5+02`, which means the same under every `DateStyle`. Every other text, mistakes
+/// included, is [DateTimeParser]'s.
+final class IsoDateTime {
+    /// What no date and no timestamp is.
+    static final long NONE = Long.MIN_VALUE + 1;
+
+    private static final int DATE_LENGTH = 10;
+    private static final int SECONDS_LENGTH = 19;
+    private static final int FRACTION_DIGITS_MAX = 6;
+
+    private IsoDateTime() {}
+
+    /// Days since 2000-01-01, or [#NONE].
+    static long date(String text) {
+        return text.length() == DATE_LENGTH ? dateAtStart(text) : NONE;
+    }
+
+    /// The wall clock as written, or with `hasZone` the instant in UTC; or [#NONE].
+    static long timestamp(String text, boolean hasZone, SessionFormat format) {
+        int length = text.length();
+        if (length < SECONDS_LENGTH
+                || text.charAt(10) != ' '
+                || text.charAt(13) != ':'
+                || text.charAt(16) != ':') {
+            return NONE;
+        }
+        long days = dateAtStart(text);
+        int hour = twoDigits(text, 11);
+        int minute = twoDigits(text, 14);
+        int second = twoDigits(text, 17);
+        if (days == NONE || hour < 0 || hour > 23 || minute < 0 || minute > 59) {
+            return NONE;
+        }
+        int position = SECONDS_LENGTH;
+        long micros = 0;
+        if (position < length && text.charAt(position) == '.') {
+            int end = position + 1;
+            while (end < length && DateTimeToken.isDigit(text.charAt(end))) {
+                micros = micros * 10 + text.charAt(end) - '0';
+                end++;
+            }
+            int digits = end - position - 1;
+            if (digits > FRACTION_DIGITS_MAX) {
+                return NONE;
+            }
+            for (int i = digits; i < FRACTION_DIGITS_MAX; i++) {
+                micros *= 10;
+            }
+            position = end;
+        }
+        int offsetHours = 0;
+        boolean hasOffset = position == length - 3;
+        if (hasOffset) {
+            char sign = text.charAt(position);
+            offsetHours = twoDigits(text, position + 1);
+            if (sign != '+' && sign != '-' || offsetHours < 0 || offsetHours > 15) {
+                return NONE;
+            }
+            offsetHours = sign == '-' ? -offsetHours : offsetHours;
+        }
+        if (second < 0 || second > 59 || !hasOffset && position != length) {
+            return NONE;
+        }
+        long local =
+                days * DateTimes.MICROS_PER_DAY
+                        + hour * DateTimes.MICROS_PER_HOUR
+                        + minute * DateTimes.MICROS_PER_MINUTE
+                        + second * DateTimes.MICROS_PER_SECOND
+                        + micros;
+        if (!hasZone) {
+            return local;
+        }
+        return hasOffset
+                ? local - offsetHours * DateTimes.MICROS_PER_HOUR
+                : DateTimes.toUtc(local, format.zone());
+    }
+
+    private static long dateAtStart(String text) {
+        int century = twoDigits(text, 0);
+        int yearOfCentury = twoDigits(text, 2);
+        int month = twoDigits(text, 5);
+        int day = twoDigits(text, 8);
+        int year = century * 100 + yearOfCentury;
+        boolean fits =
+                text.charAt(4) == '-'
+                        && text.charAt(7) == '-'
+                        && century >= 0
+                        && yearOfCentury >= 0
+                        && year > 0
+                        && month > 0
+                        && month <= 12
+                        && day > 0
+                        && day <= Month.of(month).length(Year.isLeap(year));
+        return fits ? DateTimes.fromLocalDate(LocalDate.of(year, month, day)) : NONE;
+    }
+
+    /// Below 0 where one is no digit.
+    private static int twoDigits(String text, int at) {
+        char tens = text.charAt(at);
+        char ones = text.charAt(at + 1);
+        return DateTimeToken.isDigit(tens) && DateTimeToken.isDigit(ones)
+                ? (tens - '0') * 10 + ones - '0'
+                : -1;
+    }
+}

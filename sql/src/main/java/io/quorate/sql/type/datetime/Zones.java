@@ -1,0 +1,225 @@
+package io.quorate.sql.type.datetime;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.ResourceLines;
+import io.quorate.sql.type.TypeErrors;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Time zones by the names that `SET TimeZone`, `AT TIME ZONE` and timestamps know: the JDK's tzdb
+/// without regard to case, the usual abbreviations, and offsets in the form of POSIX, of which the sign
+/// is turned over: `UTC+3` is three hours west.
+public final class Zones {
+    public static final int OFFSET_SECONDS_MAX = 16 * 3600;
+
+    private static final Pattern POSIX =
+            Pattern.compile(
+                    "(?:[^0-9,+<-]*|<[A-Za-z0-9:+-]+>)([+-]?)(\\d{1,2})(?::(\\d{1,2}))?(?::(\\d{1,2}))?");
+    private static final Pattern NUMERIC =
+            Pattern.compile("([+-])(\\d{1,4}):?(\\d{1,2})?:?(\\d{1,2})?");
+    private static final Pattern HOURS = Pattern.compile("[+-]?(?:\\d+(?:\\.\\d*)?|\\.\\d+)");
+
+    /// The names that tzdb has for older systems and the JDK only by request.
+    private static final Map<String, String> OLD_NAMES =
+            Map.of(
+                    "EST", "America/Panama",
+                    "HST", "Pacific/Honolulu",
+                    "MST", "America/Phoenix",
+                    "ROC", "Asia/Taipei");
+
+    private static final String ABBREVIATIONS_FILE = "zone-abbreviations.tsv";
+    private static final NavigableMap<String, ZoneId> NAMES = names();
+    private static final Map<String, NamedZone> ABBREVIATIONS = abbreviations();
+
+    private Zones() {}
+
+    /// What AT TIME ZONE names: an abbreviation before anything else. 22023 where there is no such zone.
+    public static NamedZone parse(String name) {
+        NamedZone abbreviated = abbreviated(name);
+        return abbreviated == null ? NamedZone.ofFullName(ofName(name)) : abbreviated;
+    }
+
+    /// As [#parse], but an offset is meant as timestamps write it: `+3` is three hours east.
+    public static NamedZone parseWritten(String name) {
+        if (!name.isEmpty() && Character.isDigit(name.charAt(0))) {
+            throw TypeErrors.invalidParameter(
+                            "invalid input syntax for type numeric time zone: \"" + name + "\"")
+                    .withHint("Numeric time zones must have \"-\" or \"+\" as first character.");
+        }
+        Matcher numeric = NUMERIC.matcher(name);
+        if (!numeric.matches()) {
+            return parse(name);
+        }
+        String first = numeric.group(2);
+        boolean isJoined = first.length() > 2;
+        int hours = Integer.parseInt(isJoined ? first.substring(0, first.length() - 2) : first);
+        int minutes =
+                isJoined
+                        ? Integer.parseInt(first.substring(first.length() - 2))
+                        : number(numeric.group(3));
+        int seconds = number(numeric.group(4));
+        if (hours > 15 || minutes > 59 || seconds > 59) {
+            throw TypeErrors.invalidParameter("numeric time zone \"" + name + "\" out of range");
+        }
+        int size = (hours * 60 + minutes) * 60 + seconds;
+        return NamedZone.ofFullName(ZoneOffset.ofTotalSeconds(name.startsWith("-") ? -size : size));
+    }
+
+    /// The value of the setting `TimeZone` as SHOW prints it. A number is taken as hours east of
+    /// Greenwich. 22023 where there is no such zone.
+    public static String setting(String value) {
+        if (HOURS.matcher(value).matches()) {
+            double seconds = Double.parseDouble(value) * 3600;
+            if (Math.abs(seconds) <= OFFSET_SECONDS_MAX) {
+                return posixName((int) seconds);
+            }
+        }
+        ZoneId zone = find(value);
+        if (zone == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "invalid value for parameter \"TimeZone\": \"" + value + "\"");
+        }
+        // The name as tzdb writes it.
+        return NAMES.containsKey(value) ? NAMES.ceilingKey(value) : value.toUpperCase(Locale.ROOT);
+    }
+
+    /// By its full name or in the form of POSIX, such as a value that [#setting] made. 22023 where there is
+    /// no such zone.
+    public static ZoneId ofName(String name) {
+        ZoneId zone = find(name);
+        if (zone == null) {
+            throw TypeErrors.invalidParameter("time zone \"" + name + "\" not recognized");
+        }
+        return zone;
+    }
+
+    /// `<-03>+03`: how the zone is called, and how far west of Greenwich it lies.
+    private static String posixName(int offsetSeconds) {
+        StringBuilder east = new StringBuilder();
+        DateTimeText.appendOffset(east, offsetSeconds);
+        String size = east.substring(1);
+        return "<" + east + ">" + (offsetSeconds < 0 ? "+" : "-") + size;
+    }
+
+    /// By name or in the form of POSIX; null where there is none.
+    static @Nullable ZoneId find(String name) {
+        ZoneId zone = NAMES.get(name);
+        if (zone != null) {
+            return zone;
+        }
+        Matcher posix = POSIX.matcher(name);
+        if (!posix.matches()) {
+            return null;
+        }
+        int seconds =
+                (number(posix.group(2)) * 60 + number(posix.group(3))) * 60
+                        + number(posix.group(4));
+        if (seconds > ZoneOffset.MAX.getTotalSeconds()) {
+            return null;
+        }
+        return ZoneOffset.ofTotalSeconds("-".equals(posix.group(1)) ? seconds : -seconds);
+    }
+
+    /// `PST`, `CEST`; null where it is none.
+    static @Nullable NamedZone abbreviated(String name) {
+        return ABBREVIATIONS.get(name);
+    }
+
+    private static int number(@Nullable String digits) {
+        return digits == null ? 0 : Integer.parseInt(digits);
+    }
+
+    /// What a zone's clock is called at an instant: `PST`, or `+03` where it has no name.
+    public static String abbreviation(long utcMicros, ZoneId zone) {
+        long seconds =
+                Math.floorDiv(utcMicros, DateTimes.MICROS_PER_SECOND) + DateTimes.EPOCH_SECONDS;
+        String name =
+                DateTimeFormatter.ofPattern("zzz", Locale.ENGLISH)
+                        .format(Instant.ofEpochSecond(seconds).atZone(zone));
+        boolean isName = name.chars().allMatch(Character::isLetter) && !name.equals("Z");
+        if (isName) {
+            return name;
+        }
+        StringBuilder offset = new StringBuilder();
+        DateTimeText.appendOffset(offset, DateTimes.offsetSeconds(utcMicros, zone));
+        return zone instanceof ZoneOffset ? offset.toString() : offset.toString().replace(":", "");
+    }
+
+    /// A clock that has a name.
+    ///
+    /// @param abbreviation what it is called at the moment asked for
+    public record Clock(String name, String abbreviation, int offsetSeconds, boolean isSummer) {}
+
+    /// All zones of tzdb as they are at an instant, by name.
+    public static List<Clock> clocks(long utcMicros) {
+        return NAMES.entrySet().stream()
+                .map(zone -> clock(zone.getKey(), zone.getValue(), utcMicros))
+                .toList();
+    }
+
+    /// All abbreviations with what they mean at an instant, by name.
+    public static List<Clock> abbreviations(long utcMicros) {
+        List<Clock> clocks = new ArrayList<>();
+        for (String line : ResourceLines.of(ABBREVIATIONS_FILE)) {
+            String[] fields = line.split("\t");
+            NamedZone zone = Check.present(ABBREVIATIONS.get(fields[0]), "read from there");
+            Clock clock = clock(fields[0], zone.id(), utcMicros);
+            int offsetSeconds = (int) zone.offsetSeconds(utcMicros);
+            boolean isSummer = fields.length > 2 || !zone.isStandard() && clock.isSummer();
+            clocks.add(new Clock(fields[0], fields[0], offsetSeconds, isSummer));
+        }
+        return clocks;
+    }
+
+    private static Clock clock(String name, ZoneId zone, long utcMicros) {
+        long seconds =
+                Math.floorDiv(utcMicros, DateTimes.MICROS_PER_SECOND) + DateTimes.EPOCH_SECONDS;
+        return new Clock(
+                name,
+                abbreviation(utcMicros, zone),
+                (int) DateTimes.offsetSeconds(utcMicros, zone),
+                zone.getRules().isDaylightSavings(Instant.ofEpochSecond(seconds)));
+    }
+
+    private static NavigableMap<String, ZoneId> names() {
+        NavigableMap<String, ZoneId> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (String id : ZoneId.getAvailableZoneIds()) {
+            // The JDK has some of its own.
+            if (!id.startsWith("SystemV/")) {
+                names.put(id, ZoneId.of(id));
+            }
+        }
+        OLD_NAMES.forEach((name, id) -> names.put(name, ZoneId.of(id)));
+        return Collections.unmodifiableNavigableMap(names);
+    }
+
+    private static Map<String, NamedZone> abbreviations() {
+        Map<String, NamedZone> abbreviations = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (String line : ResourceLines.of(ABBREVIATIONS_FILE)) {
+            String[] fields = line.split("\t");
+            ZoneId zone =
+                    fields[1].indexOf('/') > 0
+                            ? ZoneId.of(fields[1])
+                            : ZoneOffset.ofTotalSeconds(Integer.parseInt(fields[1]));
+            // The other zones have no names for their clocks any more.
+            boolean isStandard = fields[0].equals("MSK");
+            abbreviations.put(fields[0], new NamedZone(zone, true, isStandard));
+        }
+        return Collections.unmodifiableMap(abbreviations);
+    }
+}

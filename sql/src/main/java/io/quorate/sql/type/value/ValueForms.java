@@ -1,0 +1,27 @@
+package io.quorate.sql.type.value;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.type.NetworkTypes;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueForm;
+import io.quorate.sql.type.network.InetForm;
+import io.quorate.sql.type.network.MacAddressForm;
+import java.util.Map;
+
+/// The forms of each type of the kind [io.quorate.sql.type.TypeKind#CUSTOM].
+public final class ValueForms {
+    private static final Map<Integer, ValueForm<?>> FORMS =
+            Map.of(
+                    NetworkTypes.INET.oid(), new InetForm(NetworkTypes.INET),
+                    NetworkTypes.CIDR.oid(), new InetForm(NetworkTypes.CIDR),
+                    NetworkTypes.MACADDR.oid(), new MacAddressForm(NetworkTypes.MACADDR),
+                    NetworkTypes.MACADDR8.oid(), new MacAddressForm(NetworkTypes.MACADDR8));
+
+    private ValueForms() {}
+
+    @SuppressWarnings("unchecked")
+    public static ValueForm<Object> of(SqlType type) {
+        return (ValueForm<Object>)
+                Check.present(FORMS.get(type.oid()), "the type has its forms: " + type.name());
+    }
+}

@@ -1,5 +1,0 @@
-/// Tests of reading what COPY is sent.
-@NullMarked
-package io.quorate.sql.copy;
-
-import org.jspecify.annotations.NullMarked;

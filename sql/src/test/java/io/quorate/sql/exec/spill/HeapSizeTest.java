@@ -1,0 +1,101 @@
+package io.quorate.sql.exec.spill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.json.Json;
+import io.quorate.sql.type.RangeTypes;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.numeric.Numeric;
+import io.quorate.sql.type.value.Multirange;
+import io.quorate.sql.type.value.Range;
+import io.quorate.sql.type.value.RangeBound;
+import java.lang.management.ManagementFactory;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// What rows are charged for, beside what the heap really holds.
+class HeapSizeTest {
+    private static final int ROWS = 100_000;
+    private static final int MEASUREMENTS = 5;
+
+    @Test
+    void numbersAndTextAreChargedAsTheyAre() {
+        judge("numbers", i -> new Object[] {i + 1000L, i * 1000L, i / 3.0, null});
+        judge("short text", i -> new Object[] {i + 1000L, "name " + i, "Ort " + i});
+        judge("long text", i -> new Object[] {i + 1000L, "x".repeat(300) + i});
+        judge("text beyond Latin", i -> new Object[] {"Κόσμε " + i, "мир ".repeat(10) + i});
+        judge("numeric", i -> new Object[] {Numeric.of(new BigDecimal(i + ".25"))});
+        judge(
+                "long numeric",
+                i -> new Object[] {Numeric.of(new BigDecimal("12345678901234567890123456." + i))});
+    }
+
+    @Test
+    void otherTypesAreChargedAsTheyAre() {
+        judge("uuid, interval", i -> new Object[] {new UUID(i, i), new Interval(1, 2, i)});
+        judge("ranges", i -> new Object[] {aRange(i)});
+        judge(
+                "sets of ranges",
+                i ->
+                        new Object[] {
+                            new Multirange(
+                                    RangeTypes.multirangeOf(RangeTypes.INT4RANGE),
+                                    List.of(aRange(i), aRange(i + 1000)))
+                        });
+        judge("bytes", i -> new Object[] {ByteSlice.wrap(new byte[50 + i % 50])});
+        judge(
+                "arrays",
+                i -> new Object[] {SqlArray.of(SqlType.INT8, List.of(i + 1000L, i + 1001L))});
+        judge(
+                "json",
+                i ->
+                        new Object[] {
+                            Json.of(List.of(new Json.Text("a" + i), new Json.Text("b" + i)))
+                        });
+    }
+
+    private static Range aRange(int from) {
+        return Range.of(
+                RangeTypes.INT4RANGE,
+                new RangeBound(from + 1000L, true, true),
+                new RangeBound(from + 1010L, false, false));
+    }
+
+    /// Other threads of this process hold and drop things meanwhile: the middle one of several counts.
+    private static void judge(String what, IntFunction<@Nullable Object[]> maker) {
+        double[] ratios = new double[MEASUREMENTS];
+        Arrays.setAll(ratios, _ -> chargedToUsed(maker));
+        Arrays.sort(ratios);
+        assertThat(ratios[MEASUREMENTS / 2]).as(what).isBetween(0.9, 1.25);
+    }
+
+    private static double chargedToUsed(IntFunction<@Nullable Object[]> maker) {
+        long before = usedBytes();
+        @Nullable Object[][] rows = new Object[ROWS][];
+        long charged = HeapSize.ofArray(ROWS);
+        for (int i = 0; i < ROWS; i++) {
+            rows[i] = maker.apply(i);
+            charged += HeapSize.of(rows[i]);
+        }
+        long with = usedBytes();
+        assertThat(rows[ROWS - 1]).isNotNull();
+        rows = new Object[0][];
+        // What the others came to hold since is half of it there when the rows are, more or less.
+        long others = (usedBytes() - before) / 2;
+        assertThat(rows).isEmpty();
+        return (double) charged / (with - before - others);
+    }
+
+    private static long usedBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.sql.session.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CopyDecoderTest {
+    private static final String CHARACTERS = "ab\té,\\N\"\n\r";
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void piecesMakeNoDifference(boolean csv) {
+        Random random = new Random(1);
+        for (int i = 0; i < 3_000; i++) {
+            ByteSlice all = ByteSlice.utf8(csv ? withQuotesClosed(text(random)) : text(random));
+            List<ByteSlice> bytes = new ArrayList<>();
+            List<ByteSlice> pieces = new ArrayList<>();
+            int from = 0;
+            for (int at = 0; at < all.length(); at++) {
+                bytes.add(all.slice(at, at + 1));
+                if (random.nextInt(6) == 0) {
+                    pieces.add(all.slice(from, at));
+                    from = at;
+                }
+            }
+            pieces.add(all.slice(from));
+            List<List<@Nullable String>> rows = decode(csv, bytes);
+            assertThat(decode(csv, List.of(all))).as(all.toUtf8()).isEqualTo(rows);
+            assertThat(decode(csv, pieces)).as(all.toUtf8()).isEqualTo(rows);
+        }
+    }
+
+    @Test
+    void escapedLineEndsEndNoLine() {
+        assertThat(decode(false, List.of(ByteSlice.utf8("a\\\nb\tc\nd\r\n"))))
+                .containsExactly(List.of("a\nb", "c"), List.of("d"));
+    }
+
+    private static String text(Random random) {
+        StringBuilder text = new StringBuilder();
+        for (int i = random.nextInt(30); i > 0; i--) {
+            text.append(CHARACTERS.charAt(random.nextInt(CHARACTERS.length())));
+        }
+        return text.toString();
+    }
+
+    private static String withQuotesClosed(String text) {
+        return text.chars().filter(each -> each == '"').count() % 2 == 0 ? text : text + '"';
+    }
+
+    private static List<List<@Nullable String>> decode(boolean csv, List<ByteSlice> pieces) {
+        List<List<@Nullable String>> rows = new ArrayList<>();
+        CopyOptions options =
+                new CopyOptions(
+                        false,
+                        csv,
+                        csv ? ',' : '\t',
+                        csv ? "" : "\\N",
+                        false,
+                        false,
+                        '"',
+                        '"',
+                        false,
+                        List.of());
+        CopyDecoder decoder = new CopyDecoder(options, List.of(), rows::add);
+        pieces.forEach(decoder::data);
+        decoder.finish();
+        return rows;
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.sql.session.plancache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.quorate.common.metrics.Metrics;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.system.SystemCatalog;
+import io.quorate.sql.type.SessionFormat;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class PlanSpaceTest {
+    private static final List<String> PATH = List.of("public");
+    private static final String QUERY = "select relname from pg_class where relnatts > %d limit %d";
+
+    private final Schema schema =
+            new Schema(
+                    1,
+                    SchemaObjects.NONE,
+                    new SystemCatalog(new Metrics(), Functions.builtin(), "quorate", "quorate")
+                            .views());
+    private final PlanSpace space = new PlanCache(1 << 24).space(schema, PATH);
+    private final StatementText text = new StatementText();
+
+    private void plan(String sql) {
+        OpenLiterals literals = OpenLiterals.none();
+        space.learn(sql, text, plan(sql, literals), literals, open -> plan(sql, open));
+    }
+
+    private CompiledPlan plan(String sql, OpenLiterals literals) {
+        BindContext context = new BindContext(schema, PATH, SessionFormat.DEFAULT);
+        return new CompiledPlan(
+                new Planner()
+                        .plan(
+                                new Binder(Functions.builtin())
+                                        .bind(
+                                                Parser.parseScript(sql).getFirst().statement(),
+                                                context,
+                                                List.of(),
+                                                literals)));
+    }
+
+    private @Nullable Object @Nullable [] literalsOf(String sql) {
+        CachedPlan known = space.find(sql, text);
+        return known == null ? null : known.literals(text, () -> SessionFormat.DEFAULT);
+    }
+
+    @Test
+    void planIsFoundWithOtherLiterals() {
+        plan(QUERY.formatted(1, 10));
+        assertThat(literalsOf(QUERY.formatted(1, 10))).isNull();
+        plan(QUERY.formatted(2, 10));
+        assertThat(literalsOf(QUERY.formatted(3, 10))).containsExactly(3L, null);
+    }
+
+    @Test
+    void findingMakesNoObject() {
+        plan(QUERY.formatted(1, 10));
+        plan(QUERY.formatted(2, 10));
+        String[] texts = {QUERY.formatted(3, 10), QUERY.formatted(45678, 10), "select 1, 2, 3"};
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        int found = 0;
+        long before = 0;
+        for (int i = 0; i < 200; i++) {
+            if (i == 100) { // What the first rounds load and link is not meant.
+                before = threads.getCurrentThreadAllocatedBytes();
+            }
+            for (String sql : texts) {
+                found += space.find(sql, text) == null ? 0 : 1;
+            }
+        }
+        long after = threads.getCurrentThreadAllocatedBytes();
+        assertThat(found).isEqualTo(400);
+        assertThat(after - before).isZero();
+    }
+}
