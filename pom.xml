@@ -25,6 +25,7 @@
     <module>txn</module>
     <module>sql</module>
     <module>pgwire</module>
+    <module>tools</module>
     <module>server</module>
     <module>tests/sqllogic</module>
     <module>tests/sim</module>
@@ -78,6 +79,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -19,6 +19,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
@@ -26,7 +27,6 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 

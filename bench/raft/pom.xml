@@ -35,7 +35,7 @@
         <exclusion><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></exclusion>
         <exclusion><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></exclusion>
         <exclusion><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId></exclusion>
-        <exclusion><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></exclusion>
+        <exclusion><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId></exclusion>
         <exclusion><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></exclusion>
         <exclusion><groupId>info.picocli</groupId><artifactId>picocli</artifactId></exclusion>
       </exclusions>

@@ -1,9 +1,14 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.demo.BankConfig;
-import io.quorate.server.demo.BankConfig.TransactionMode;
-import io.quorate.server.demo.BankDemo;
+import io.quorate.common.env.NodeId;
+import io.quorate.server.node.FaultInjectionMarker;
+import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
+import io.quorate.tools.bank.BankCluster;
+import io.quorate.tools.bank.BankConfig;
+import io.quorate.tools.bank.BankConfig.TransactionMode;
+import io.quorate.tools.bank.BankDemo;
+import io.quorate.tools.bank.DemoNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -100,11 +105,10 @@ final class BankCommand implements Callable<Integer> {
                         seconds,
                         killEverySeconds,
                         modes(),
-                        fault == null ? null : PlantedFault.named(fault),
+                        fault == null ? null : PlantedFault.named(fault).optionName(),
                         accounts,
                         workers);
-        BankDemo demo =
-                new BankDemo(config, QuorateCommand.class.getName(), spec.commandLine().getOut());
+        BankDemo demo = new BankDemo(config, new Nodes(), spec.commandLine().getOut());
         return demo.run() ? 0 : 1;
     }
 
@@ -117,5 +121,30 @@ final class BankCommand implements Callable<Integer> {
                     throw new IllegalStateException(
                             "--mode is optimistic, pessimistic or both, not \"" + mode + "\"");
         };
+    }
+
+    private static final class Nodes implements DemoNodes {
+        @Override
+        public String mainClass() {
+            return QuorateCommand.class.getName();
+        }
+
+        @Override
+        public BankCluster embed(int count, Path data, @Nullable String fault) {
+            return new EmbeddedNodes(
+                    count,
+                    data,
+                    fault == null ? NodeFaults.NONE : PlantedFault.named(fault).faults());
+        }
+
+        @Override
+        public Path embeddedDirectory(Path data, int index) {
+            return data.resolve(new NodeId(index + 1).toString());
+        }
+
+        @Override
+        public void allowFaults(Path directory) {
+            FaultInjectionMarker.require(directory);
+        }
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.common.env.Turns;
-import io.quorate.server.cli.slt.SltCommand;
+import io.quorate.tools.slt.SltCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import picocli.CommandLine;

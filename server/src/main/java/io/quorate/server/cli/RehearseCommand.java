@@ -1,8 +1,8 @@
 package io.quorate.server.cli;
 
-import io.quorate.server.demo.JdbcUrls;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.tools.bank.JdbcUrls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.server.demo.SqlStates;
+import io.quorate.tools.bank.SqlStates;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

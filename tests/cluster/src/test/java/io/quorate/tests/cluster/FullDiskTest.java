@@ -9,7 +9,7 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.demo.NodeProcesses;
+import io.quorate.tools.bank.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package io.quorate.tests.cluster;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.demo.JdbcUrls;
-import io.quorate.server.demo.NodeProcesses;
+import io.quorate.tools.bank.JdbcUrls;
+import io.quorate.tools.bank.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

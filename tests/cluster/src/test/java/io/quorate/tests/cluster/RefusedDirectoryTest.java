@@ -3,8 +3,8 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.demo.FreePorts;
-import io.quorate.server.demo.NodeProcesses;
+import io.quorate.tools.bank.FreePorts;
+import io.quorate.tools.bank.NodeProcesses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

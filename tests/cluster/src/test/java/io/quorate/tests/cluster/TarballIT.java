@@ -3,8 +3,8 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.server.demo.FreePorts;
-import io.quorate.server.demo.JdbcUrls;
+import io.quorate.tools.bank.FreePorts;
+import io.quorate.tools.bank.JdbcUrls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.tests.sqllogic;
 
-import io.quorate.server.cli.slt.SltReport;
-import io.quorate.server.cli.slt.SltRunner;
+import io.quorate.tools.slt.SltReport;
+import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -3,10 +3,10 @@ package io.quorate.tests.sqllogic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.cli.slt.SltReport;
-import io.quorate.server.cli.slt.SltRunner;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.tools.slt.SltReport;
+import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;

@@ -3,8 +3,8 @@ package io.quorate.tests.sqllogic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.quorate.server.cli.slt.SltReport;
-import io.quorate.server.cli.slt.SltUrl;
+import io.quorate.tools.slt.SltReport;
+import io.quorate.tools.slt.SltUrl;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -2,8 +2,6 @@ package io.quorate.tests.sqllogic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.server.cli.slt.SltReport;
-import io.quorate.server.cli.slt.SltRunner;
 import io.quorate.sql.compare.Answer;
 import io.quorate.sql.compare.Chance;
 import io.quorate.sql.compare.PostgresConnection;
@@ -12,6 +10,8 @@ import io.quorate.sql.compare.SampleTables;
 import io.quorate.tests.sqllogic.cluster.Database;
 import io.quorate.tests.sqllogic.cluster.MemoryDatabase;
 import io.quorate.tests.sqllogic.cluster.RestlessCluster;
+import io.quorate.tools.slt.SltReport;
+import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -14,6 +14,7 @@ final class Code {
     /// The modules with production code, in their only allowed order of dependency.
     static final List<String> MODULES =
             List.of(
+                    "tools",
                     "common",
                     "sim",
                     "raftstore",

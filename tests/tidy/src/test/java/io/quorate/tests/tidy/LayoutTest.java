@@ -27,9 +27,9 @@ class LayoutTest {
                     "org.apache.calcite", List.of("io.quorate.sql.optimize"),
                     "org.rocksdb", List.of("io.quorate.region.engine"),
                     "io.netty", List.of("io.quorate.pgwire", "io.quorate.server.net"),
-                    "picocli", List.of("io.quorate.server.cli"),
-                    "com.zaxxer.hikari", List.of("io.quorate.server.demo"),
-                    "org.postgresql", List.of("io.quorate.server"));
+                    "picocli", List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
+                    "com.zaxxer.hikari", List.of("io.quorate.tools.bank"),
+                    "org.postgresql", List.of("io.quorate.server", "io.quorate.tools"));
 
     /// Where the machine's own time, chance, threads, files and sockets may be touched.
     private static final List<String> MACHINE =
@@ -38,6 +38,7 @@ class LayoutTest {
                     "io.quorate.region.engine",
                     "io.quorate.pgwire",
                     "io.quorate.server",
+                    "io.quorate.tools",
                     "io.quorate.sim");
 
     private static JavaClasses classes;
@@ -70,8 +71,12 @@ class LayoutTest {
             String fromModule = Code.moduleOf(from.getPackageName());
             String toModule = Code.moduleOf(to.getPackageName());
             String toPackage = to.getPackageName();
+            // The tools are clients of the database: only the command line starts them.
             boolean door =
-                    toPackage.equals(OWN + toModule) || toPackage.equals(OWN + toModule + ".api");
+                    toModule.equals("tools")
+                            ? from.getPackageName().equals(OWN + "server.cli")
+                            : toPackage.equals(OWN + toModule)
+                                    || toPackage.equals(OWN + toModule + ".api");
             if (!fromModule.equals(toModule)
                     && !door
                     && !toModule.equals("common")

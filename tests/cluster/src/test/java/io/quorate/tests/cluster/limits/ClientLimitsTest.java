@@ -3,8 +3,8 @@ package io.quorate.tests.cluster.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.server.cli.QuorateCommand;
-import io.quorate.server.demo.NodeProcesses;
 import io.quorate.tests.cluster.Await;
+import io.quorate.tools.bank.NodeProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
