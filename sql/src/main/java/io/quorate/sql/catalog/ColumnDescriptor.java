@@ -2,7 +2,6 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.type.SqlType;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A column of a table.
@@ -67,97 +66,55 @@ public record ColumnDescriptor(
     }
 
     public ColumnDescriptor withId(int newId) {
-        return changed(draft -> draft.id = newId);
+        return RecordCopy.of(this).set(ColumnDescriptor::id).to(newId).build();
     }
 
     public ColumnDescriptor withType(SqlType newType) {
-        return changed(draft -> {
-            draft.type = newType;
-            draft.dimensions = newType.isArray() ? Math.max(1, dimensions) : 0;
-        });
+        return RecordCopy.of(this)
+                .set(ColumnDescriptor::type)
+                .to(newType)
+                .set(ColumnDescriptor::dimensions)
+                .to(newType.isArray() ? Math.max(1, dimensions) : 0)
+                .build();
     }
 
     public ColumnDescriptor withNotNull(boolean newNotNull) {
-        return changed(draft -> draft.notNull = newNotNull);
+        return RecordCopy.of(this).set(ColumnDescriptor::notNull).to(newNotNull).build();
     }
 
     public ColumnDescriptor withName(String newName) {
-        return changed(draft -> draft.name = newName);
+        return RecordCopy.of(this).set(ColumnDescriptor::name).to(newName).build();
     }
 
     /// @param newDefaultSql null for none
     public ColumnDescriptor withDefault(@Nullable String newDefaultSql) {
-        return changed(draft -> draft.defaultSql = newDefaultSql);
+        return RecordCopy.of(this).set(ColumnDescriptor::defaultSql).to(newDefaultSql).build();
     }
 
     public ColumnDescriptor withIdentity(Identity newIdentity) {
-        return changed(draft -> draft.identity = newIdentity);
+        return RecordCopy.of(this).set(ColumnDescriptor::identity).to(newIdentity).build();
     }
 
     public ColumnDescriptor withDomain(long newDomain) {
-        return changed(draft -> draft.domain = newDomain);
+        return RecordCopy.of(this).set(ColumnDescriptor::domain).to(newDomain).build();
     }
 
     public ColumnDescriptor withDimensions(int newDimensions) {
-        return changed(draft -> draft.dimensions = newDimensions);
+        return RecordCopy.of(this).set(ColumnDescriptor::dimensions).to(newDimensions).build();
     }
 
     public ColumnDescriptor withMissing(@Nullable ByteSlice newMissing) {
-        return changed(draft -> draft.missing = newMissing);
+        return RecordCopy.of(this).set(ColumnDescriptor::missing).to(newMissing).build();
     }
 
     /// Computed by an expression; or no longer, with none.
     public ColumnDescriptor generated(Generation newGeneration, @Nullable String expressionSql) {
-        return changed(draft -> {
-            draft.generation = newGeneration;
-            draft.defaultSql = expressionSql;
-        });
-    }
-
-    private ColumnDescriptor changed(Consumer<Draft> change) {
-        Draft draft = new Draft(this);
-        change.accept(draft);
-        return draft.build();
-    }
-
-    private static final class Draft {
-        private int id;
-        private String name;
-        private SqlType type;
-        private boolean notNull;
-        private @Nullable String defaultSql;
-        private Identity identity;
-        private @Nullable ByteSlice missing;
-        private long domain;
-        private Generation generation;
-        private int dimensions;
-
-        Draft(ColumnDescriptor column) {
-            id = column.id;
-            name = column.name;
-            type = column.type;
-            notNull = column.notNull;
-            defaultSql = column.defaultSql;
-            identity = column.identity;
-            missing = column.missing;
-            domain = column.domain;
-            generation = column.generation;
-            dimensions = column.dimensions;
-        }
-
-        ColumnDescriptor build() {
-            return new ColumnDescriptor(
-                    id,
-                    name,
-                    type,
-                    notNull,
-                    defaultSql,
-                    identity,
-                    missing,
-                    domain,
-                    generation,
-                    dimensions);
-        }
+        return RecordCopy.of(this)
+                .set(ColumnDescriptor::generation)
+                .to(newGeneration)
+                .set(ColumnDescriptor::defaultSql)
+                .to(expressionSql)
+                .build();
     }
 
     public boolean isGenerated() {

@@ -56,32 +56,10 @@ public record ForeignKeyDescriptor(
     }
 
     public ForeignKeyDescriptor withDeferral(Deferral newDeferral) {
-        return new ForeignKeyDescriptor(
-                oid,
-                name,
-                columnIds,
-                referencedTable,
-                referencedIndex,
-                referencedColumnIds,
-                full,
-                onUpdate,
-                onDelete,
-                onDeleteColumnIds,
-                newDeferral);
+        return RecordCopy.of(this).set(ForeignKeyDescriptor::deferral).to(newDeferral).build();
     }
 
     public ForeignKeyDescriptor withName(String newName) {
-        return new ForeignKeyDescriptor(
-                oid,
-                newName,
-                columnIds,
-                referencedTable,
-                referencedIndex,
-                referencedColumnIds,
-                full,
-                onUpdate,
-                onDelete,
-                onDeleteColumnIds,
-                deferral);
+        return RecordCopy.of(this).set(ForeignKeyDescriptor::name).to(newName).build();
     }
 }

@@ -78,85 +78,40 @@ public record IndexDescriptor(
 
     /// Under another name, and so the constraint it serves.
     public IndexDescriptor withName(String newName) {
-        return new IndexDescriptor(
-                oid,
-                storage,
-                keyId,
-                newName,
-                unique,
-                primary,
-                columnIds,
-                constraint == null ? null : newName,
-                predicateId,
-                deferral,
-                includedIds,
-                orders);
+        return RecordCopy.of(this)
+                .set(IndexDescriptor::name)
+                .to(newName)
+                .set(IndexDescriptor::constraint)
+                .to(constraint == null ? null : newName)
+                .build();
     }
 
     public IndexDescriptor withStorage(long newStorage, int newKeyId) {
-        return new IndexDescriptor(
-                oid,
-                newStorage,
-                newKeyId,
-                name,
-                unique,
-                primary,
-                columnIds,
-                constraint,
-                predicateId,
-                deferral,
-                includedIds,
-                orders);
+        return RecordCopy.of(this)
+                .set(IndexDescriptor::storage)
+                .to(newStorage)
+                .set(IndexDescriptor::keyId)
+                .to(newKeyId)
+                .build();
     }
 
     /// Serving a constraint that can be checked later. Unless it holds the rows, such an index takes
     /// duplicates.
     public IndexDescriptor withDeferral(Deferral newDeferral) {
-        return new IndexDescriptor(
-                oid,
-                storage,
-                keyId,
-                name,
-                unique && (primary || !newDeferral.isDeferrable()),
-                primary,
-                columnIds,
-                constraint,
-                predicateId,
-                newDeferral,
-                includedIds,
-                orders);
+        return RecordCopy.of(this)
+                .set(IndexDescriptor::unique)
+                .to(unique && (primary || !newDeferral.isDeferrable()))
+                .set(IndexDescriptor::deferral)
+                .to(newDeferral)
+                .build();
     }
 
     public IndexDescriptor including(List<Integer> newIncludedIds) {
-        return new IndexDescriptor(
-                oid,
-                storage,
-                keyId,
-                name,
-                unique,
-                primary,
-                columnIds,
-                constraint,
-                predicateId,
-                deferral,
-                newIncludedIds,
-                orders);
+        return RecordCopy.of(this).set(IndexDescriptor::includedIds).to(newIncludedIds).build();
     }
 
     public IndexDescriptor withOrders(List<ColumnOrder> newOrders) {
-        return new IndexDescriptor(
-                oid,
-                storage,
-                keyId,
-                name,
-                unique,
-                primary,
-                columnIds,
-                constraint,
-                predicateId,
-                deferral,
-                includedIds,
-                newOrders);
+        return RecordCopy.of(this).set(IndexDescriptor::orders).to(newOrders).build();
     }
 
     /// What an index calls its columns, given their own names: where one comes again it gets a number.

@@ -36,12 +36,22 @@ public record RoleDescriptor(
     }
 
     public RoleDescriptor withName(String newName) {
-        return new RoleDescriptor(
-                oid, newName, attributes, connectionLimit, validUntil, memberships);
+        return RecordCopy.of(this).set(RoleDescriptor::name).to(newName).build();
     }
 
     public RoleDescriptor withMemberships(List<Membership> newMemberships) {
-        return new RoleDescriptor(
-                oid, name, attributes, connectionLimit, validUntil, newMemberships);
+        return RecordCopy.of(this).set(RoleDescriptor::memberships).to(newMemberships).build();
+    }
+
+    public RoleDescriptor withOptions(
+            Set<Attribute> newAttributes, int newConnectionLimit, @Nullable String newValidUntil) {
+        return RecordCopy.of(this)
+                .set(RoleDescriptor::attributes)
+                .to(newAttributes)
+                .set(RoleDescriptor::connectionLimit)
+                .to(newConnectionLimit)
+                .set(RoleDescriptor::validUntil)
+                .to(newValidUntil)
+                .build();
     }
 }

@@ -22,50 +22,33 @@ public record SequenceDescriptor(
         long cache) {
     /// For values of another type, whose greatest and least take the place of the old type's.
     public SequenceDescriptor withType(SqlType newType, long newMinimum, long newMaximum) {
-        return new SequenceDescriptor(
-                oid,
-                schema,
-                name,
-                newType,
-                start,
-                increment,
-                newMinimum,
-                newMaximum,
-                cycles,
-                ownerTable,
-                ownerColumn,
-                cache);
+        return RecordCopy.of(this)
+                .set(SequenceDescriptor::type)
+                .to(newType)
+                .set(SequenceDescriptor::minimum)
+                .to(newMinimum)
+                .set(SequenceDescriptor::maximum)
+                .to(newMaximum)
+                .build();
     }
 
     public SequenceDescriptor withName(String newName) {
-        return new SequenceDescriptor(
-                oid,
-                schema,
-                newName,
-                type,
-                start,
-                increment,
-                minimum,
-                maximum,
-                cycles,
-                ownerTable,
-                ownerColumn,
-                cache);
+        return RecordCopy.of(this).set(SequenceDescriptor::name).to(newName).build();
     }
 
     public SequenceDescriptor withSchema(String newSchema) {
-        return new SequenceDescriptor(
-                oid,
-                newSchema,
-                name,
-                type,
-                start,
-                increment,
-                minimum,
-                maximum,
-                cycles,
-                ownerTable,
-                ownerColumn,
-                cache);
+        return RecordCopy.of(this).set(SequenceDescriptor::schema).to(newSchema).build();
+    }
+
+    /// Another sequence with the same options, owned by a column.
+    public SequenceDescriptor copyFor(long newOid, long table, int column) {
+        return RecordCopy.of(this)
+                .set(SequenceDescriptor::oid)
+                .to(newOid)
+                .set(SequenceDescriptor::ownerTable)
+                .to(table)
+                .set(SequenceDescriptor::ownerColumn)
+                .to(column)
+                .build();
     }
 }

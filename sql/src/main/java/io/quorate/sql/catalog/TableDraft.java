@@ -8,127 +8,98 @@ import org.jspecify.annotations.Nullable;
 /// A [TableDescriptor] in the making: a new table, or the next version of one. What is not set stays as
 /// it was, or is empty.
 public final class TableDraft {
-    private final long oid;
-    private int version = 1;
-    private String schema;
-    private String name;
-    private List<ColumnDescriptor> columns = List.of();
-    private @Nullable IndexDescriptor primary;
-    private List<IndexDescriptor> secondary = List.of();
-    private List<CheckDescriptor> checks = List.of();
-    private List<ForeignKeyDescriptor> foreignKeys = List.of();
-    private int nextColumnId;
-    private boolean writesBlocked;
-    private @Nullable MaterializedQuery query;
-    private @Nullable Partitioning partitioning;
-    private @Nullable TableStatistics statistics;
+    /// Stands in until the primary index of a new table is set.
+    private static final IndexDescriptor UNSET =
+            new IndexDescriptor(0, 0, "", true, true, List.of(), null);
+
+    private final RecordCopy<TableDescriptor> table;
 
     public TableDraft(long oid, String schema, String name) {
-        this.oid = oid;
-        this.schema = schema;
-        this.name = name;
+        this(
+                new TableDescriptor(
+                        oid, schema, name, 0, List.of(), UNSET, List.of(), List.of(), List.of(), 0,
+                        false, null, null, null));
     }
 
-    TableDraft(TableDescriptor table) {
-        this(table.oid(), table.schema(), table.name());
-        version = table.version() + 1;
-        columns = table.columns();
-        primary = table.primary();
-        secondary = table.secondary();
-        checks = table.checks();
-        foreignKeys = table.foreignKeys();
-        nextColumnId = table.nextColumnId();
-        writesBlocked = table.writesBlocked();
-        query = table.query();
-        partitioning = table.partitioning();
-        statistics = table.statistics();
+    TableDraft(TableDescriptor previous) {
+        table = RecordCopy.of(previous).set(TableDescriptor::version).to(previous.version() + 1);
     }
 
     public TableDraft version(int number) {
-        version = number;
+        table.set(TableDescriptor::version).to(number);
         return this;
     }
 
     public TableDraft schema(String newSchema) {
-        schema = newSchema;
+        table.set(TableDescriptor::schema).to(newSchema);
         return this;
     }
 
     public TableDraft name(String newName) {
-        name = newName;
+        table.set(TableDescriptor::name).to(newName);
         return this;
     }
 
     public TableDraft columns(List<ColumnDescriptor> newColumns) {
-        columns = newColumns;
+        table.set(TableDescriptor::columns).to(newColumns);
         return this;
     }
 
     public TableDraft primary(IndexDescriptor index) {
-        primary = index;
+        table.set(TableDescriptor::primary).to(index);
         return this;
     }
 
     public TableDraft secondary(List<IndexDescriptor> indexes) {
-        secondary = indexes;
+        table.set(TableDescriptor::secondary).to(indexes);
         return this;
     }
 
     public TableDraft checks(List<CheckDescriptor> newChecks) {
-        checks = newChecks;
+        table.set(TableDescriptor::checks).to(newChecks);
         return this;
     }
 
     public TableDraft foreignKeys(List<ForeignKeyDescriptor> keys) {
-        foreignKeys = keys;
+        table.set(TableDescriptor::foreignKeys).to(keys);
         return this;
     }
 
     /// Unless set, above the highest number of a column.
     public TableDraft nextColumnId(int number) {
-        nextColumnId = number;
+        table.set(TableDescriptor::nextColumnId).to(number);
         return this;
     }
 
     public TableDraft writesBlocked(boolean blocked) {
-        writesBlocked = blocked;
+        table.set(TableDescriptor::writesBlocked).to(blocked);
         return this;
     }
 
     public TableDraft query(@Nullable MaterializedQuery newQuery) {
-        query = newQuery;
+        table.set(TableDescriptor::query).to(newQuery);
         return this;
     }
 
     public TableDraft partitioning(@Nullable Partitioning newPartitioning) {
-        partitioning = newPartitioning;
+        table.set(TableDescriptor::partitioning).to(newPartitioning);
         return this;
     }
 
     public TableDraft statistics(@Nullable TableStatistics newStatistics) {
-        statistics = newStatistics;
+        table.set(TableDescriptor::statistics).to(newStatistics);
         return this;
     }
 
     public TableDescriptor build() {
-        int next = nextColumnId;
-        for (ColumnDescriptor column : columns) {
+        TableDescriptor built = table.build();
+        Check.that(built.primary() != UNSET, "a table has a primary index");
+        int next = built.nextColumnId();
+        for (ColumnDescriptor column : built.columns()) {
             next = Math.max(next, column.id() + 1);
         }
-        return new TableDescriptor(
-                oid,
-                schema,
-                name,
-                version,
-                columns,
-                Check.present(primary, "a table has a primary index"),
-                secondary,
-                checks,
-                foreignKeys,
-                next,
-                writesBlocked,
-                query,
-                partitioning,
-                statistics);
+        return next == built.nextColumnId()
+                ? built
+                : RecordCopy.of(built).set(TableDescriptor::nextColumnId).to(next).build();
     }
 }

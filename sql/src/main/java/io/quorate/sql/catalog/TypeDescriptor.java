@@ -50,11 +50,16 @@ public sealed interface TypeDescriptor {
 
         @Override
         public TypeDescriptor withName(String newSchema, String newName) {
-            return new EnumType(oid, arrayOid, newSchema, newName, labels);
+            return RecordCopy.of(this)
+                    .set(EnumType::schema)
+                    .to(newSchema)
+                    .set(EnumType::name)
+                    .to(newName)
+                    .build();
         }
 
         public EnumType withLabels(List<Label> newLabels) {
-            return new EnumType(oid, arrayOid, schema, name, newLabels);
+            return RecordCopy.of(this).set(EnumType::labels).to(newLabels).build();
         }
     }
 
@@ -84,13 +89,21 @@ public sealed interface TypeDescriptor {
 
         @Override
         public TypeDescriptor withName(String newSchema, String newName) {
-            return new CompositeType(
-                    oid, arrayOid, newSchema, newName, fields, nextNumber, relationOid);
+            return RecordCopy.of(this)
+                    .set(CompositeType::schema)
+                    .to(newSchema)
+                    .set(CompositeType::name)
+                    .to(newName)
+                    .build();
         }
 
         public CompositeType withFields(List<SqlType.Field> newFields, int newNextNumber) {
-            return new CompositeType(
-                    oid, arrayOid, schema, name, newFields, newNextNumber, relationOid);
+            return RecordCopy.of(this)
+                    .set(CompositeType::fields)
+                    .to(newFields)
+                    .set(CompositeType::nextNumber)
+                    .to(newNextNumber)
+                    .build();
         }
 
         @Override
@@ -118,28 +131,29 @@ public sealed interface TypeDescriptor {
 
         @Override
         public TypeDescriptor withName(String newSchema, String newName) {
-            return new DomainType(
-                    oid, arrayOid, newSchema, newName, type, notNull, defaultSql, checks);
+            return RecordCopy.of(this)
+                    .set(DomainType::schema)
+                    .to(newSchema)
+                    .set(DomainType::name)
+                    .to(newName)
+                    .build();
         }
 
         public DomainType withBase(SqlType base) {
-            return new DomainType(oid, arrayOid, schema, name, base, notNull, defaultSql, checks);
+            return RecordCopy.of(this).set(DomainType::type).to(base).build();
         }
 
         public DomainType withNotNull(boolean newNotNull) {
-            return new DomainType(
-                    oid, arrayOid, schema, name, type, newNotNull, defaultSql, checks);
+            return RecordCopy.of(this).set(DomainType::notNull).to(newNotNull).build();
         }
 
         /// @param newDefaultSql null for none
         public DomainType withDefault(@Nullable String newDefaultSql) {
-            return new DomainType(
-                    oid, arrayOid, schema, name, type, notNull, newDefaultSql, checks);
+            return RecordCopy.of(this).set(DomainType::defaultSql).to(newDefaultSql).build();
         }
 
         public DomainType withChecks(List<CheckDescriptor> newChecks) {
-            return new DomainType(
-                    oid, arrayOid, schema, name, type, notNull, defaultSql, newChecks);
+            return RecordCopy.of(this).set(DomainType::checks).to(newChecks).build();
         }
     }
 }

@@ -46,18 +46,28 @@ public record ViewDescriptor(
 
     /// Open to changes of those columns that say so.
     public ViewDescriptor withUpdatable(List<ViewColumn> newColumns) {
-        return new ViewDescriptor(oid, schema, name, newColumns, query, checkOption, true);
+        return RecordCopy.of(this)
+                .set(ViewDescriptor::columns)
+                .to(newColumns)
+                .set(ViewDescriptor::updatable)
+                .to(true)
+                .build();
     }
 
     public ViewDescriptor withColumns(List<ViewColumn> newColumns) {
-        return new ViewDescriptor(oid, schema, name, newColumns, query, checkOption, updatable);
+        return RecordCopy.of(this).set(ViewDescriptor::columns).to(newColumns).build();
     }
 
     public ViewDescriptor withName(String newSchema, String newName) {
-        return new ViewDescriptor(oid, newSchema, newName, columns, query, checkOption, updatable);
+        return RecordCopy.of(this)
+                .set(ViewDescriptor::schema)
+                .to(newSchema)
+                .set(ViewDescriptor::name)
+                .to(newName)
+                .build();
     }
 
     public ViewDescriptor withQuery(StoredQuery newQuery) {
-        return new ViewDescriptor(oid, schema, name, columns, newQuery, checkOption, updatable);
+        return RecordCopy.of(this).set(ViewDescriptor::query).to(newQuery).build();
     }
 }

@@ -165,9 +165,7 @@ public final class DefinitionUpgrade {
             List<CheckDescriptor> checks, String owner, Function<Expression, String> bind) {
         return checks.stream()
                 .map(check ->
-                        new CheckDescriptor(
-                                check.oid(),
-                                check.name(),
+                        check.withExpression(
                                 bound(
                                         check.expressionSql(),
                                         "constraint " + check.name() + " of " + owner,

@@ -19,7 +19,6 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor.CheckOption;
@@ -134,34 +133,50 @@ public final class DescriptorCodec {
     public static TableDescriptor readTable(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = version(in);
-        TableDraft table =
-                new TableDraft(in.getVarLong(), in.getString(), in.getString())
-                        .version(in.getVarInt());
+        long oid = in.getVarLong();
+        String schema = in.getString();
+        String name = in.getString();
+        int tableVersion = in.getVarInt();
         List<ColumnDescriptor> columns = readList(in, each -> readColumn(each, version));
-        table.columns(columns)
-                .primary(readIndex(in, version))
-                .secondary(readList(in, each -> readIndex(each, version)))
-                .checks(readList(in, each -> readCheck(each, version)))
-                .nextColumnId(in.getVarInt());
+        IndexDescriptor primary = readIndex(in, version);
+        List<IndexDescriptor> secondary = readList(in, each -> readIndex(each, version));
+        List<CheckDescriptor> checks = readList(in, each -> readCheck(each, version));
+        int nextColumnId =
+                columns.stream()
+                        .mapToInt(column -> column.id() + 1)
+                        .reduce(in.getVarInt(), Math::max);
         if (version < STORAGE_SINCE) {
             in.getVarInt();
         }
-        table.writesBlocked(in.getBoolean());
-        if (version >= FOREIGN_KEYS_SINCE) {
-            table.foreignKeys(readList(in, each -> readForeignKey(each, version)));
-        }
-        if (version >= QUERIES_SINCE && in.getBoolean()) {
-            table.query(new MaterializedQuery(StoredQueryCodec.read(in, version), in.getBoolean()));
-        }
-        if (version >= STATISTICS_SINCE && in.getBoolean()) {
-            table.statistics(StatisticsCodec.read(columns, in));
-        }
-        if (version >= PARTITIONS_SINCE) {
-            Partitioning parts = PartitionCodec.read(in);
-            table.partitioning(
-                    parts == null ? null : parts.mapKeys(key -> expression(key, version)));
-        }
-        return table.build();
+        boolean writesBlocked = in.getBoolean();
+        List<ForeignKeyDescriptor> foreignKeys =
+                version >= FOREIGN_KEYS_SINCE
+                        ? readList(in, each -> readForeignKey(each, version))
+                        : List.of();
+        MaterializedQuery query =
+                version >= QUERIES_SINCE && in.getBoolean()
+                        ? new MaterializedQuery(StoredQueryCodec.read(in, version), in.getBoolean())
+                        : null;
+        TableStatistics statistics =
+                version >= STATISTICS_SINCE && in.getBoolean()
+                        ? StatisticsCodec.read(columns, in)
+                        : null;
+        Partitioning parts = version >= PARTITIONS_SINCE ? PartitionCodec.read(in) : null;
+        return new TableDescriptor(
+                oid,
+                schema,
+                name,
+                tableVersion,
+                columns,
+                primary,
+                secondary,
+                checks,
+                foreignKeys,
+                nextColumnId,
+                writesBlocked,
+                query,
+                parts == null ? null : parts.mapKeys(key -> expression(key, version)),
+                statistics);
     }
 
     public static ByteSlice write(ViewDescriptor view) {

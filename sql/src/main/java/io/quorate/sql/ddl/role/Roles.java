@@ -90,13 +90,8 @@ public final class Roles {
         read(statement.options(), wanted, session);
         session.changes()
                 .put(
-                        new RoleDescriptor(
-                                role.oid(),
-                                role.name(),
-                                wanted.attributes,
-                                wanted.connectionLimit,
-                                wanted.validUntil,
-                                role.memberships()));
+                        role.withOptions(
+                                wanted.attributes, wanted.connectionLimit, wanted.validUntil));
         addMembers(wanted, statement.name(), session);
     }
 

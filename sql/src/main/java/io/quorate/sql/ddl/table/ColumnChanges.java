@@ -121,7 +121,7 @@ final class ColumnChanges {
         List<CheckDescriptor> checks = new ArrayList<>();
         for (CheckDescriptor check : table.checks()) {
             String sql = StoredExpressions.withColumnRenamed(check.expressionSql(), from, to);
-            checks.add(new CheckDescriptor(check.oid(), check.name(), sql));
+            checks.add(check.withExpression(sql));
         }
         List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
         columns.replaceAll(each ->

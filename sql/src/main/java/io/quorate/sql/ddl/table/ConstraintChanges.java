@@ -193,10 +193,7 @@ public final class ConstraintChanges {
         changes.takeOver(List.of(found));
         TableDescriptor table = TableChanges.current(changes, found);
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
-        checks.replaceAll(check ->
-                check.name().equals(from)
-                        ? new CheckDescriptor(check.oid(), to, check.expressionSql())
-                        : check);
+        checks.replaceAll(check -> check.name().equals(from) ? check.withName(to) : check);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.replaceAll(key -> key.name().equals(from) ? key.withName(to) : key);
         changes.put(renamedIndex(table, from, to).withChecks(checks).withForeignKeys(keys));

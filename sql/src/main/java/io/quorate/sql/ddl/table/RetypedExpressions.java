@@ -29,9 +29,7 @@ final class RetypedExpressions {
         DefinitionBinder binder = session.definitions();
         List<CheckDescriptor> checks = new ArrayList<>(after.checks());
         checks.replaceAll(check ->
-                new CheckDescriptor(
-                        check.oid(),
-                        check.name(),
+                check.withExpression(
                         fit(check.expressionSql(), tree -> binder.check(tree, after), session)));
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (ColumnDescriptor column : after.columns()) {

@@ -156,19 +156,9 @@ public final class TableBuilder {
         ColumnDescriptor numbered = column.withId(nextColumnId++);
         String name = names.choose(schemaName, tableName, column.name(), "seq");
         SequenceDescriptor sequence =
-                new SequenceDescriptor(
-                        meta.allocateIds(1),
-                        schemaName,
-                        name,
-                        like.type(),
-                        like.start(),
-                        like.increment(),
-                        like.minimum(),
-                        like.maximum(),
-                        like.cycles(),
-                        tableOid,
-                        numbered.id(),
-                        like.cache());
+                like.copyFor(meta.allocateIds(1), tableOid, numbered.id())
+                        .withSchema(schemaName)
+                        .withName(name);
         sequences.add(sequence);
         columns.add(
                 new ColumnDescriptor(
