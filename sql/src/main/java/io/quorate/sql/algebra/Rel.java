@@ -461,20 +461,7 @@ public sealed interface Rel {
     record CommonTable(int id, String name, Rel rel) {}
 
     /// The rows of a common table, or within [Recursive] those of the last step.
-    ///
-    /// @param rows how many are expected
-    record CommonScan(int id, String name, List<SqlType> types, double rows) implements Leaf {
-        /// Of a table that is not planned yet.
-        private static final double ROWS = 100;
-
-        public CommonScan(int id, String name, List<SqlType> types) {
-            this(id, name, types, ROWS);
-        }
-
-        public CommonScan withRows(double newRows) {
-            return new CommonScan(id, name, types, newRows);
-        }
-
+    record CommonScan(int id, String name, List<SqlType> types) implements Leaf {
         @Override
         public Rel mapExpressions(UnaryOperator<Expr> mapping) {
             return this;

@@ -5,6 +5,7 @@ import io.quorate.sql.exec.aggregate.AggregateOperator;
 import io.quorate.sql.exec.aggregate.DistinctOperator;
 import io.quorate.sql.exec.aggregate.FinalAggregateOperator;
 import io.quorate.sql.exec.aggregate.SetOperationOperator;
+import io.quorate.sql.exec.aggregate.StreamAggregateOperator;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.DeleteOperator;
 import io.quorate.sql.exec.dml.InsertOperator;
@@ -84,6 +85,9 @@ final class Operators implements OperatorFactory {
             case PlanNode.LateralJoin join -> new LateralJoinOperator(join, frame);
             case PlanNode.Aggregate aggregate ->
                     new AggregateOperator(create(aggregate.input(), frame), aggregate, frame);
+            case PlanNode.StreamAggregate stream ->
+                    new StreamAggregateOperator(
+                            create(stream.input(), frame), stream.aggregate(), frame);
             case PlanNode.Gather gather -> new GatherOperator(gather, frame);
             case PlanNode.FinalAggregate aggregate -> new FinalAggregateOperator(aggregate, frame);
             case PlanNode.PartialAggregate aggregate ->

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.PlanNode.ChangedTable;
+import io.quorate.sql.plan.ScalarCompiler;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.CastContext;

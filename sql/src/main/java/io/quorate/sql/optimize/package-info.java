@@ -1,10 +1,9 @@
-/// From meaning to a way of carrying it out. [Planner] is the door; Apache Calcite lives here and
-/// nowhere else, and nothing of it is in the [io.quorate.sql.plan.PhysicalPlan] that comes out.
+/// Turns bound statements into physical plans. [Planner] is the entry point, and only this package and its
+/// subpackages use Apache Calcite.
 ///
-/// In order: [Unnesting] turns EXISTS and IN conditions into joins; [ToCalcite] shows the relation
-/// to Calcite, whose rules move filters and projections ([LogicalRules]); [PhysicalPlanner] reads
-/// the result back and chooses access paths ([AccessPaths]), the order of joins ([JoinOrder]) and
-/// their kinds. Subqueries that stay are plans of their own.
+/// A query passes through `normalize`, and then either [FastPath] or Calcite: `rel` translates it, `rewrite`
+/// runs the Hep phases, and `search` runs Volcano over the operators of `physical`, with the estimates of
+/// `metadata` and the costs of `cost`. `distribute` moves parts of the chosen plan to regions and other nodes.
 @NullMarked
 package io.quorate.sql.optimize;
 

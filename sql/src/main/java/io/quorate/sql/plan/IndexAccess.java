@@ -34,6 +34,10 @@ public record IndexAccess(
     /// @param type of the operands, or of the array's elements
     public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
 
+    public IndexAccess withConditions(List<Expr> newConditions) {
+        return new IndexAccess(index, kind, spans, reverse, newConditions, implied);
+    }
+
     public boolean isPoint() {
         return kind == Kind.POINTS;
     }

@@ -17,7 +17,30 @@ public record PhysicalPlan(
         boolean locks,
         List<OutputColumn> columns,
         List<SqlType> parameterTypes,
-        TableAccess access) {
+        TableAccess access,
+        Planning planning) {
+    /// @param cost the optimizer's estimate for one run; comparable between plans of one statement
+    public record Planning(Path path, double cost) {
+        /// For a part of a plan that another node made.
+        public static final Planning NONE = new Planning(Path.FAST, 0);
+    }
+
+    /// What planned the statement.
+    public enum Path {
+        FAST("fast path"),
+        /// Calcite optimized at least one of its queries.
+        CALCITE("Calcite");
+
+        private final String title;
+
+        Path(String title) {
+            this.title = title;
+        }
+
+        public String title() {
+            return title;
+        }
+    }
 
     /// The first word of the command tag.
     public enum Kind {

@@ -158,6 +158,14 @@ public sealed interface PlanNode {
             double rows)
             implements Single {}
 
+    /// An aggregate over an input in which the rows of each group are adjacent. It keeps their order.
+    record StreamAggregate(Aggregate aggregate, double rows) implements Single {
+        @Override
+        public PlanNode input() {
+            return aggregate.input();
+        }
+    }
+
     /// An aggregate with its compiled operands.
     record GroupedCall(
             AggregateCall call,
@@ -244,7 +252,9 @@ public sealed interface PlanNode {
             PlanNode input, List<SortKey> keys, Scalar limit, @Nullable Scalar offset, double rows)
             implements Single {}
 
-    record Distinct(PlanNode input, List<Integer> slots, List<SqlType> types, double rows)
+    /// @param sorted whether equal rows are adjacent in the input, whose order is then kept
+    record Distinct(
+            PlanNode input, List<Integer> slots, List<SqlType> types, boolean sorted, double rows)
             implements Single {}
 
     record SetOperation(

@@ -153,6 +153,9 @@ final class Explanations {
         if (!options.sums()) {
             summary.clear();
         }
+        if (options.style().verbose()) {
+            summary.put("Planner", plan.physical().planning().path().title());
+        }
         List<@Nullable Object[]> rows = new ArrayList<>();
         if (options.json()) {
             rows.add(new Object[] {PlanJson.of(plan.physical(), options.style(), meter, summary)});

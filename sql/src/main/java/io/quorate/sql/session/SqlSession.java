@@ -23,7 +23,7 @@ import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.optimize.Planner;
-import io.quorate.sql.optimize.StageChoice;
+import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -588,8 +588,7 @@ public final class SqlSession implements Session {
                                                         planner()
                                                                 .plan(
                                                                         boundOf(handle, schema),
-                                                                        values))),
-                        services.planner());
+                                                                        values))));
     }
 
     private BoundStatement boundOf(StatementHandle handle, Schema schema) {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Asks PostgreSQL and Quorate the same, and keeps what differs, shortened.
-final class Comparison {
+public final class Comparison {
     private static final int SHOWN_MAX = Integer.getInteger("quorate.shown", 20);
 
     private final Answer.Source postgres;
@@ -19,23 +19,23 @@ final class Comparison {
     private final Map<String, Integer> explained = new TreeMap<>();
     private final Map<String, Integer> outcomes = new TreeMap<>();
 
-    Comparison(Answer.Source postgres, Answer.Source quorate) {
+    public Comparison(Answer.Source postgres, Answer.Source quorate) {
         this.postgres = postgres;
         this.quorate = quorate;
     }
 
     /// Both must take it.
-    void prepare(String statement) {
+    public void prepare(String statement) {
         assertThat(postgres.ask(statement)).isInstanceOf(Answer.Rows.class);
         assertThat(quorate.ask(statement)).isInstanceOf(Answer.Rows.class);
     }
 
     /// Enough was found to look at.
-    boolean isFull() {
+    public boolean isFull() {
         return unexplained.size() >= SHOWN_MAX;
     }
 
-    void compare(int number, String sql, Judge judge) {
+    public void compare(int number, String sql, Judge judge) {
         Answer expected = postgres.ask(sql);
         outcomes.merge(
                 expected instanceof Answer.Failure failure ? failure.sqlState() : "rows",
@@ -80,7 +80,7 @@ final class Comparison {
     }
 
     /// The differences without a known reason; what was asked goes to the log of the test.
-    String finish() {
+    public String finish() {
         System.out.println("answers of PostgreSQL: " + outcomes);
         explained.forEach((reason, count) -> System.out.println(count + " times: " + reason));
         return String.join("\n\n", unexplained);

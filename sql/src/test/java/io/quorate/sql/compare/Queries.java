@@ -35,6 +35,11 @@ public final class Queries {
         return new Queries(new Chance(seed, number)).whole();
     }
 
+    /// As [#query], but every third is one of [JoinQueries].
+    public static Query mixed(long seed, long number) {
+        return number % 3 == 2 ? JoinQueries.query(seed, number) : query(seed, number);
+    }
+
     static Filtered filtered(long seed, long number) {
         Queries queries = new Queries(new Chance(seed, number));
         FromItems from = queries.from(null);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.optimize.Planner;
-import io.quorate.sql.optimize.PlannerRule;
-import io.quorate.sql.optimize.Statistics;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.statistics.Statistics;
 import io.quorate.sql.script.LoneNode;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -106,7 +106,7 @@ class QueryFormsTest {
             try (Answer.Source plain = planningBy(EnumSet.noneOf(PlannerRule.class))) {
                 PlannerRule[] rules = PlannerRule.values();
                 for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                    Queries.Query query = Queries.query(SEED, i);
+                    Queries.Query query = Queries.mixed(SEED, i);
                     Answer expected = usual.ask(query.sql());
                     compare(i, "no rule", query, expected, plain);
                     PlannerRule rule = rules[i % rules.length];
@@ -131,7 +131,7 @@ class QueryFormsTest {
             SampleTables.statements(SEED).forEach(usual::ask);
             SampleTables.statements(SEED).forEach(fromDisk::ask);
             for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                Queries.Query query = Queries.query(SEED, i);
+                Queries.Query query = Queries.mixed(SEED, i);
                 compare(i, "from disk", query, usual.ask(query.sql()), fromDisk);
             }
         }
@@ -153,7 +153,7 @@ class QueryFormsTest {
             engine.start();
             inStages.ask("SET distributed_queries = on");
             for (int i = 0; i < QUERIES && differences.size() < SHOWN_MAX; i++) {
-                Queries.Query query = Queries.query(SEED, i);
+                Queries.Query query = Queries.mixed(SEED, i);
                 compare(i, "in stages", query, usual.ask(query.sql()), inStages);
             }
             Answer done =

@@ -2,12 +2,14 @@ package io.quorate.sql.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.script.LoneNode;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/// Generated queries and expressions, answered by PostgreSQL too.
+/// Generated queries and expressions, answered by PostgreSQL too. Each query is also planned with one rule
+/// switched off. Even seeds analyze the tables.
 class QueryTest {
     private static final long SEED = Long.getLong("quorate.seed", 1);
     private static final int QUERIES = Integer.getInteger("quorate.queries", 1000);
@@ -21,20 +23,29 @@ class QueryTest {
     void answersAreThoseOfPostgres() throws IOException, InterruptedException {
         Optional<PostgresServer> found = PostgresServer.start();
         Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
+        LoneNode node = new LoneNode();
         try (PostgresServer server = found.get();
                 Answer.Source postgres = server.connect();
-                Answer.Source quorate = QuorateSource.overNothing()) {
+                Answer.Source quorate = new QuorateSource(node.engine())) {
             Comparison expressions = new Comparison(postgres, quorate);
             for (int i = 0; i < EXPRESSIONS && !expressions.isFull(); i++) {
                 expressions.compare(i, "SELECT " + Expressions.expression(SEED, i), Judge.EXACT);
             }
             Comparison queries = new Comparison(postgres, quorate);
             SampleTables.statements(SEED).forEach(queries::prepare);
-            for (int i = FIRST; i < QUERIES && !queries.isFull(); i++) {
-                Queries.Query query = Queries.query(SEED, i);
-                queries.compare(i, query.sql(), query.judge());
+            if (SEED % 2 == 0) {
+                queries.prepare("ANALYZE");
             }
-            assertThat(expressions.finish() + queries.finish()).isEmpty();
+            RuleRotation rotation = new RuleRotation(node);
+            Comparison withoutRule = new Comparison(postgres, rotation);
+            for (int i = FIRST; i < QUERIES && !queries.isFull(); i++) {
+                Queries.Query query = Queries.mixed(SEED, i);
+                queries.compare(i, query.sql(), query.judge());
+                rotation.switchOff(i / 3);
+                withoutRule.compare(i, query.sql(), query.judge());
+            }
+            rotation.close();
+            assertThat(expressions.finish() + queries.finish() + withoutRule.finish()).isEmpty();
         }
     }
 }

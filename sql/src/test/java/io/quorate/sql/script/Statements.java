@@ -13,7 +13,7 @@ public final class Statements {
     }
 
     /// Hands the rows of all of them to `rows`.
-    static void run(Session session, String script, Portal.RowSink rows) {
+    public static void run(Session session, String script, Portal.RowSink rows) {
         for (Session.ScriptStatement statement : session.parseScript(script)) {
             try (Portal portal =
                     session.bind(session.prepare(statement), List.of(), new boolean[0])) {

@@ -1,7 +1,6 @@
 package io.quorate.sql.exec.aggregate;
 
 import io.quorate.common.env.Cancellation;
-import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.exec.runtime.Operator;
@@ -14,7 +13,6 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -51,20 +49,13 @@ public final class DistinctOperator implements Operator {
         this.input = input;
         this.slots = node.slots().stream().mapToInt(Integer::intValue).toArray();
         this.types = GroupKey.types(node.types());
-        this.isSorted = node.input() instanceof PlanNode.Sort sort && sortsBy(sort, node.slots());
+        this.isSorted = node.sorted();
         this.frame = frame;
     }
 
-    /// Whether the first keys are these slots, in any order.
-    private static boolean sortsBy(PlanNode.Sort sort, List<Integer> slots) {
-        Set<Integer> missing = new HashSet<>(slots);
-        for (SortKey key : sort.keys()) {
-            if (missing.isEmpty() || !slots.contains(key.slot())) {
-                break;
-            }
-            missing.remove(key.slot());
-        }
-        return missing.isEmpty();
+    @Override
+    public void expect(int rows) {
+        input.expect(rows);
     }
 
     @Override

@@ -93,7 +93,8 @@ final class StageTask {
                         false,
                         List.of(),
                         List.of(),
-                        TableAccess.NONE);
+                        TableAccess.NONE,
+                        PhysicalPlan.Planning.NONE);
         ExecutionContext context = ExecutionContext.ofPart(transaction, workspace);
         try (Execution rows = new CompiledPlan(plan).startStage(context, this::rowsOf)) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {

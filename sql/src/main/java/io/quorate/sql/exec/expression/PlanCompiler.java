@@ -65,6 +65,7 @@ public final class PlanCompiler {
                     access(join.access(), join.filter()).scalar(join.residual());
             case PlanNode.LateralJoin join -> scalars(join.arguments()).scalar(join.condition());
             case PlanNode.Aggregate aggregate -> aggregate(aggregate);
+            case PlanNode.StreamAggregate stream -> aggregate(stream.aggregate());
             case PlanNode.Gather gather -> {
                 node(gather.scan());
                 scalars(gather.arguments()).scalar(gather.limit()).scalar(gather.offset());

@@ -105,6 +105,7 @@ final class Explainer {
             case PlanNode.LateralJoin join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
             case PlanNode.Aggregate aggregate -> groups(aggregate);
+            case PlanNode.StreamAggregate stream -> groups(stream.aggregate());
             case PlanNode.PartialAggregate partial -> groups(partial.aggregate());
             case PlanNode.FinalAggregate whole -> groups(whole.aggregate());
             case PlanNode.Window window -> {
@@ -290,6 +291,7 @@ final class Explainer {
                 aggregate.sets().questions().forEach(question -> all.add("GROUPING"));
                 yield all;
             }
+            case PlanNode.StreamAggregate stream -> names(stream.aggregate());
             case PlanNode.PartialAggregate partial -> names(partial.aggregate());
             case PlanNode.FinalAggregate whole -> names(whole.aggregate());
             case PlanNode.Window window -> {

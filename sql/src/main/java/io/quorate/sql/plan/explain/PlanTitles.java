@@ -45,6 +45,7 @@ final class PlanTitles {
                         ? "Aggregate"
                         : sets.contains(List.of()) ? "MixedAggregate" : "HashAggregate";
             }
+            case PlanNode.StreamAggregate _ -> "GroupAggregate";
             case PlanNode.Gather gather -> "Gather";
             case PlanNode.PartialAggregate partial -> "Partial " + of(partial.aggregate());
             case PlanNode.FinalAggregate whole -> "Finalize " + of(whole.aggregate());
@@ -101,6 +102,10 @@ final class PlanTitles {
             case PlanNode.PartialAggregate partial ->
                     aggregate(all, partial.aggregate(), "Partial");
             case PlanNode.FinalAggregate whole -> aggregate(all, whole.aggregate(), "Finalize");
+            case PlanNode.StreamAggregate stream -> {
+                aggregate(all, stream.aggregate(), "Simple");
+                all.put("Strategy", "Sorted");
+            }
             case PlanNode.CommonScan scan -> all.put("CTE Name", scan.name());
             case PlanNode.Insert insert -> change(all, type, insert.table());
             case PlanNode.Update update -> change(all, type, update.table());

@@ -31,36 +31,35 @@ public final class PlanChoice {
     /// Does not keep a plan alive that its statement has dropped.
     private record Judgement(
             WeakReference<CompiledPlan> generic, boolean dependsOnValues, double cost) {
-        Judgement(CompiledPlan generic, Planner planner) {
+        Judgement(CompiledPlan generic) {
             this(
                     new WeakReference<>(generic),
                     generic.physical().dependsOnValues(),
-                    planner.costOf(generic.physical()));
+                    generic.physical().planning().cost());
         }
     }
 
     /// @param mode the value of `plan_cache_mode`
     /// @param generic made without the values
     /// @param custom makes a plan for them
-    public CompiledPlan choose(
-            String mode, CompiledPlan generic, Supplier<CompiledPlan> custom, Planner planner) {
-        if (generic.physical().parameterTypes().isEmpty() || !wantsCustom(mode, generic, planner)) {
+    public CompiledPlan choose(String mode, CompiledPlan generic, Supplier<CompiledPlan> custom) {
+        if (generic.physical().parameterTypes().isEmpty() || !wantsCustom(mode, generic)) {
             genericRuns++;
             return generic;
         }
         CompiledPlan plan = custom.get();
         customRuns++;
-        customCost += planner.costOf(plan.physical()) + planner.costOfMaking(plan.physical());
+        customCost += plan.physical().planning().cost() + Planner.costOfMaking(plan.physical());
         return plan;
     }
 
-    private boolean wantsCustom(String mode, CompiledPlan generic, Planner planner) {
+    private boolean wantsCustom(String mode, CompiledPlan generic) {
         if (!mode.equals(AUTO)) {
             return mode.equals(CUSTOM);
         }
         Judgement known = judgement;
         if (known == null || known.generic().get() != generic) {
-            known = new Judgement(generic, planner);
+            known = new Judgement(generic);
             judgement = known;
         }
         return known.dependsOnValues()

@@ -1,7 +1,7 @@
 package io.quorate.sql.session.setting;
 
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.optimize.StageChoice;
+import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SessionFormat.IntervalStyle;

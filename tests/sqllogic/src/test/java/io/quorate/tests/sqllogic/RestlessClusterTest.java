@@ -123,7 +123,7 @@ final class RestlessClusterTest {
                         .hasOnlyElementsOfType(Answer.Rows.class);
             }
             for (int i = 0; i < QUERIES; i++) {
-                Queries.Query query = Queries.query(SEED, i);
+                Queries.Query query = Queries.mixed(SEED, i);
                 Answer right = expected.ask(query.sql());
                 Answer given = actual.ask(query.sql());
                 assertThat(query.judge().difference(right, given))

@@ -1,0 +1,104 @@
+package io.quorate.sql.optimize;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.cost.CostedPlan;
+import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.Slots;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.rel.SortSpec;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.ScalarCompiler;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the queries that leave nothing to choose, without Calcite: access to one row by a unique key, VALUES,
+/// and statements without tables.
+final class FastPath {
+    private static final double FUNCTION_ROWS = 100;
+
+    private final ScalarCompiler compiler;
+    private Cost cost = CostModel.pipelined(1);
+
+    private FastPath(ScalarCompiler compiler) {
+        this.compiler = compiler;
+    }
+
+    /// Null for any other query, of which nothing has been planned then.
+    static @Nullable CostedPlan plan(Rel query, ScalarCompiler compiler) {
+        FastPath path = new FastPath(compiler);
+        PlanNode plan = path.plan(query, Slots.all(query.types().size()));
+        return plan == null ? null : new CostedPlan(plan, path.cost);
+    }
+
+    private @Nullable PlanNode plan(Rel rel, BitSet wanted) {
+        return switch (rel) {
+            case Rel.Values values ->
+                    new PlanNode.Values(
+                            values.rows().stream().map(compiler::compileAll).toList(),
+                            values.types(),
+                            values.rows().size());
+            case Rel.TableFunction function ->
+                    new PlanNode.FunctionScan(
+                            function.alias(),
+                            compiler.compileAll(function.calls()),
+                            function.ordinality(),
+                            FUNCTION_ROWS);
+            case Rel.Filter(Rel.Scan scan, Expr condition) -> byKey(scan, condition, wanted);
+            case Rel.Filter(Rel.Values values, Expr condition) when values.rows().size() <= 1 -> {
+                PlanNode input = plan(values, wanted);
+                yield input == null
+                        ? null
+                        : new PlanNode.Filter(input, compiler.compile(condition), 1);
+            }
+            case Rel.Project project -> project(project, wanted);
+            case Rel.LockRows lock -> {
+                PlanNode input = plan(lock.input(), Slots.all(lock.types().size()));
+                yield input == null
+                        ? null
+                        : new PlanNode.LockRows(input, lock.targets(), input.rows());
+            }
+            case Rel.Limit limit -> limit(limit, wanted);
+            default -> null;
+        };
+    }
+
+    private @Nullable PlanNode byKey(Rel.Scan scan, Expr condition, BitSet wanted) {
+        TableRead read = new TableRead(scan).and(Exprs.conjuncts(condition)).withColumns(wanted);
+        // The primary index comes first.
+        for (AccessPath path : read.paths()) {
+            if (path.isPoint() && path.seeks() == 1) {
+                boolean covering = read.isCoveredBy(path, path.rest());
+                cost = CostModel.indexScan(read.requireTable(), path, covering, 1);
+                return read.indexScan(path, compiler, 1);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable PlanNode project(Rel.Project project, BitSet wanted) {
+        List<Expr> expressions = Slots.pruned(project.expressions(), wanted);
+        PlanNode input = plan(project.input(), Slots.of(expressions));
+        return input == null || Slots.isIdentity(expressions, project.input().types().size())
+                ? input
+                : new PlanNode.Project(input, compiler.compileAll(expressions), input.rows());
+    }
+
+    private @Nullable PlanNode limit(Rel.Limit limit, BitSet wanted) {
+        PlanNode input = plan(limit.input(), wanted);
+        if (input == null) {
+            return null;
+        }
+        Expr count = limit.limit();
+        Expr offset = limit.offset();
+        return new PlanNode.Limit(
+                input,
+                count == null ? null : compiler.compile(count),
+                offset == null ? null : compiler.compile(offset),
+                new SortSpec(List.of(), count, offset).outputRows(Math.max(1, input.rows())));
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.sql.optimize;
+
+import com.google.common.base.Throwables;
+import io.quorate.common.check.Check;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostedPlan;
+import io.quorate.sql.optimize.distribute.Distribution;
+import io.quorate.sql.optimize.distribute.RegionPushdown;
+import io.quorate.sql.optimize.metadata.StatementScope;
+import io.quorate.sql.optimize.normalize.QueryNormalizer;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.option.StageChoice;
+import io.quorate.sql.optimize.physical.Implementations;
+import io.quorate.sql.optimize.physical.PlanBuilder;
+import io.quorate.sql.optimize.rel.ToCalcite;
+import io.quorate.sql.optimize.rewrite.GroupedQuery;
+import io.quorate.sql.optimize.rewrite.Rewriter;
+import io.quorate.sql.optimize.search.PlanSearch;
+import io.quorate.sql.optimize.statistics.Statistics;
+import io.quorate.sql.plan.GroupedPlan;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.ScalarCompiler;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// Plans the queries of one statement: its source, its subqueries and its lateral joins. Each is optimized by
+/// itself, on the fast path or by Calcite.
+final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementScope {
+    private final Statistics statistics;
+    private final Set<PlannerRule> rules;
+    private final Rewriter rewriter;
+    private final PlanBuilder builder;
+    private final Map<Integer, Double> commonTableRows = new HashMap<>();
+    private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
+    private final Map<PlanNode, Cost> costs = new IdentityHashMap<>(2);
+    private Cost totalCost = Cost.ZERO;
+    private boolean usedCalcite;
+
+    /// @param changes plans the statements in WITH that change rows
+    QueryPlanner(
+            Statistics statistics,
+            Set<PlannerRule> rules,
+            Rewriter rewriter,
+            StageChoice stages,
+            Function<BoundStatement, PlanNode> changes) {
+        this.statistics = statistics;
+        this.rules = rules;
+        this.rewriter = rewriter;
+        ScalarCompiler compiler = new ScalarCompiler(this);
+        RegionPushdown pushdown = new RegionPushdown(compiler, statistics);
+        this.builder =
+                new PlanBuilder(compiler, pushdown, new Distribution(pushdown, stages), changes);
+    }
+
+    ScalarCompiler compiler() {
+        return builder.compiler();
+    }
+
+    /// How the queries so far were planned, and what one run of each costs.
+    PhysicalPlan.Planning planning() {
+        return new PhysicalPlan.Planning(
+                usedCalcite ? PhysicalPlan.Path.CALCITE : PhysicalPlan.Path.FAST,
+                totalCost.total());
+    }
+
+    @Override
+    public PlanNode plan(Rel query) {
+        return counted(optimize(query, false));
+    }
+
+    @Override
+    public PlanNode planFirstRow(Rel query) {
+        return counted(optimize(query, true));
+    }
+
+    private PlanNode counted(CostedPlan plan) {
+        costs.put(plan.node(), plan.cost());
+        totalCost = totalCost.plus(plan.cost());
+        return plan.node();
+    }
+
+    @Override
+    public CostedPlan lateral(Rel query) {
+        CostedPlan plan = laterals.get(query);
+        if (plan == null) {
+            plan = optimize(query, false);
+            laterals.put(query, plan);
+        }
+        return plan;
+    }
+
+    @Override
+    public Map<Integer, Double> commonTableRows() {
+        return commonTableRows;
+    }
+
+    /// The executor switches to the decorrelated plan once the correlated one has cost as much.
+    @Override
+    public @Nullable GroupedPlan planGrouped(Expr.Subquery subquery, PlanNode single) {
+        GroupedQuery grouped =
+                rules.contains(PlannerRule.GROUP_SUBQUERIES) ? GroupedQuery.of(subquery) : null;
+        if (grouped == null) {
+            return null;
+        }
+        CostedPlan plan = optimize(grouped.rel(), false);
+        Cost once = Check.present(costs.get(single), "the subquery has been planned");
+        return new GroupedPlan(
+                plan.node(),
+                compiler().compileAll(grouped.keys()),
+                grouped.keyTypes(),
+                grouped.calls(),
+                compiler().compile(grouped.value()),
+                Math.round(plan.cost().divideBy(once)));
+    }
+
+    private CostedPlan optimize(Rel bound, boolean firstRowOnly) {
+        Rel query = QueryNormalizer.apply(bound, rules);
+        CostedPlan fast =
+                rules.contains(PlannerRule.FAST_PATH) ? FastPath.plan(query, compiler()) : null;
+        if (fast != null) {
+            return fast;
+        }
+        usedCalcite = true;
+        try {
+            PlanSearch search =
+                    new PlanSearch(rules, new Implementations(rules, builder.pushdown()), this);
+            RelNode logical = new ToCalcite(search.cluster(), statistics).convert(query);
+            return search.cheapest(rewriter.rewrite(logical), firstRowOnly, builder);
+        } catch (RuntimeException failure) {
+            // Calcite wraps what a rule throws, such as a cancellation.
+            for (Throwable cause : Throwables.getCausalChain(failure)) {
+                if (cause instanceof QuorateException error) {
+                    throw error;
+                }
+            }
+            throw failure;
+        }
+    }
+}

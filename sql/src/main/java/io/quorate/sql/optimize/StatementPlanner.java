@@ -1,0 +1,178 @@
+package io.quorate.sql.optimize;
+
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.BoundStatement.Assignment;
+import io.quorate.sql.algebra.BoundStatement.BoundConflict;
+import io.quorate.sql.algebra.BoundStatement.BoundDelete;
+import io.quorate.sql.algebra.BoundStatement.BoundInsert;
+import io.quorate.sql.algebra.BoundStatement.BoundMerge;
+import io.quorate.sql.algebra.BoundStatement.BoundQuery;
+import io.quorate.sql.algebra.BoundStatement.BoundUpdate;
+import io.quorate.sql.algebra.BoundStatement.MergeAction;
+import io.quorate.sql.algebra.BoundStatement.MergeBranch;
+import io.quorate.sql.algebra.BoundTable;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.TableAccess;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import io.quorate.sql.plan.ScalarCompiler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Plans one statement: what it writes, around the queries that [QueryPlanner] optimizes.
+final class StatementPlanner {
+    /// Makes a query planner, given how to plan the statements in WITH that change rows.
+    interface QueryPlanners {
+        QueryPlanner create(Function<BoundStatement, PlanNode> changes);
+    }
+
+    private final QueryPlanners planners;
+    private final QueryPlanner queries;
+
+    StatementPlanner(QueryPlanners planners) {
+        this.planners = planners;
+        this.queries = planners.create(this::change);
+    }
+
+    ScalarCompiler compiler() {
+        return queries.compiler();
+    }
+
+    PhysicalPlan plan(BoundStatement statement) {
+        PhysicalPlan.Kind kind =
+                switch (statement) {
+                    case BoundQuery query -> PhysicalPlan.Kind.SELECT;
+                    case BoundInsert insert -> PhysicalPlan.Kind.INSERT;
+                    case BoundUpdate update -> PhysicalPlan.Kind.UPDATE;
+                    case BoundDelete delete -> PhysicalPlan.Kind.DELETE;
+                    case BoundMerge merge -> PhysicalPlan.Kind.MERGE;
+                };
+        PlanNode root = change(statement);
+        return new PhysicalPlan(
+                kind,
+                root,
+                statement.returnsRows(),
+                statement instanceof BoundQuery query && query.locks(),
+                statement.columns(),
+                statement.parameterTypes(),
+                TableAccess.of(statement),
+                queries.planning());
+    }
+
+    private PlanNode change(BoundStatement statement) {
+        return switch (statement) {
+            case BoundQuery query -> queries.plan(query.rel());
+            case BoundInsert insert -> with(insert.with(), () -> insert(insert));
+            case BoundUpdate update -> with(update.with(), () -> update(update));
+            case BoundDelete delete -> with(delete.with(), () -> delete(delete));
+            case BoundMerge merge -> with(merge.with(), () -> merge(merge));
+        };
+    }
+
+    /// The WITH queries come first, because the body's estimates depend on theirs.
+    private PlanNode with(List<Rel.CommonTable> tables, Supplier<PlanNode> planBody) {
+        List<PlanNode.CommonPlan> plans = new ArrayList<>();
+        for (Rel.CommonTable table : tables) {
+            PlanNode plan = queries.plan(table.rel());
+            queries.commonTableRows().put(table.id(), plan.rows());
+            plans.add(new PlanNode.CommonPlan(table.id(), table.name(), plan, false));
+        }
+        PlanNode body = planBody.get();
+        return plans.isEmpty() ? body : new PlanNode.With(plans, body, body.rows());
+    }
+
+    private PlanNode insert(BoundInsert insert) {
+        PlanNode source = queries.plan(insert.source());
+        return new PlanNode.Insert(
+                source,
+                table(insert.reached()),
+                conflict(insert.conflict()),
+                returning(insert.returns(), insert.returning()),
+                source.rows());
+    }
+
+    private PlanNode.@Nullable OnConflict conflict(@Nullable BoundConflict conflict) {
+        if (conflict == null) {
+            return null;
+        }
+        ScalarCompiler compiler = compiler();
+        Expr where = conflict.where();
+        return new PlanNode.OnConflict(
+                conflict.arbiters(),
+                conflict.inferred(),
+                conflict.updates(),
+                positions(conflict.assignments()),
+                values(conflict.assignments()),
+                where == null ? null : compiler.compile(where));
+    }
+
+    private static int[] positions(List<Assignment> assignments) {
+        return assignments.stream().mapToInt(Assignment::position).toArray();
+    }
+
+    private List<Scalar> values(List<Assignment> assignments) {
+        return compiler().compileAll(assignments.stream().map(Assignment::value).toList());
+    }
+
+    private PlanNode update(BoundUpdate update) {
+        PlanNode source = queries.plan(update.source());
+        return new PlanNode.Update(
+                source,
+                table(update.reached()),
+                positions(update.assignments()),
+                values(update.assignments()),
+                returning(update.returns(), update.returning()),
+                source.rows());
+    }
+
+    private PlanNode delete(BoundDelete delete) {
+        PlanNode source = queries.plan(delete.source());
+        return new PlanNode.Delete(
+                source,
+                table(delete.reached()),
+                returning(delete.returns(), delete.returning()),
+                source.rows());
+    }
+
+    private PlanNode merge(BoundMerge merge) {
+        PlanNode source = queries.plan(merge.source());
+        ScalarCompiler compiler = compiler();
+        List<PlanNode.MergeBranch> branches = new ArrayList<>();
+        for (MergeBranch branch : merge.branches()) {
+            Expr condition = branch.condition();
+            PlanNode.MergeAction action =
+                    switch (branch.action()) {
+                        case MergeAction.Update update ->
+                                new PlanNode.MergeAction.Update(
+                                        positions(update.assignments()),
+                                        values(update.assignments()));
+                        case MergeAction.Delete delete -> new PlanNode.MergeAction.Delete();
+                        case MergeAction.Insert insert ->
+                                new PlanNode.MergeAction.Insert(compiler.compileAll(insert.row()));
+                        case MergeAction.Nothing nothing -> new PlanNode.MergeAction.Nothing();
+                    };
+            branches.add(
+                    new PlanNode.MergeBranch(
+                            branch.matched(),
+                            condition == null ? null : compiler.compile(condition),
+                            action));
+        }
+        return new PlanNode.Merge(source, table(merge.reached()), branches, source.rows());
+    }
+
+    /// The first of the tables, with what foreign keys ask of it and the others.
+    private PlanNode.ChangedTable table(List<BoundTable> reached) {
+        // The queries of referential actions do not count towards the statement's path and cost.
+        return new ChangedTables(compiler(), query -> planners.create(this::change).plan(query))
+                .plan(reached);
+    }
+
+    private @Nullable List<Scalar> returning(boolean returns, List<Expr> expressions) {
+        return returns ? compiler().compileAll(expressions) : null;
+    }
+}

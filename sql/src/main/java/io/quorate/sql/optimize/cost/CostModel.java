@@ -1,0 +1,117 @@
+package io.quorate.sql.optimize.cost;
+
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.range.AccessPath;
+
+/// The cost of each physical operator, without that of its inputs.
+public final class CostModel {
+    private static final double ROW_HEADER_BYTES = 32;
+    private static final double COLUMN_BYTES = 8;
+
+    /// A full scan first has to find the table's regions.
+    private static final double SCAN_ROUND_TRIPS = 2;
+
+    /// Rows read for a secondary index entry, and in addition for the table row behind it.
+    private static final double ENTRY_ROWS = 1.5;
+
+    private static final double FETCH_ROWS = 2.5;
+
+    /// Rows read for one key of a lookup join. Keys are sent in batches, so they need no round trip each.
+    private static final double PROBE_ROWS = 14;
+
+    private static final double EXPRESSION_CPU = 0.05;
+    private static final double HASH_BUILD_CPU = 1;
+    private static final double HASH_PROBE_CPU = 0.4;
+    private static final double ACCUMULATE_CPU = 0.25;
+    private static final double GROUP_CPU = 2;
+    private static final double PAIR_CPU = 0.5;
+    private static final double TOP_N_CPU = 0.3;
+    private static final double SORT_CPU_MIN = 1.5;
+    private static final double COMPARISON_CPU = 0.1;
+
+    /// Regions aggregate and rank column vectors, which is cheaper than processing rows at the gateway.
+    private static final double PUSHDOWN_CPU = 0.1;
+
+    private CostModel() {}
+
+    /// @param read rows of the table that are read
+    /// @param sent rows that reach the gateway, with `columns` values each
+    public static Cost tableScan(double read, double sent, int columns) {
+        return new Cost(read, 0, SCAN_ROUND_TRIPS, sent * rowBytes(columns));
+    }
+
+    /// A scan whose regions aggregate or rank the `matching` rows, and send only the result.
+    public static Cost pushedScan(double read, double matching, double sent, int columns) {
+        return tableScan(read, sent, columns).plus(Cost.ofCpu(matching * PUSHDOWN_CPU));
+    }
+
+    /// @param covering whether a secondary index has all columns that are needed
+    public static Cost indexScan(
+            TableDescriptor table, AccessPath path, boolean covering, double entries) {
+        double tableBytes = entries * rowBytes(table.columns().size());
+        if (path.index().primary() && !path.isUnion()) {
+            return new Cost(entries, 0, 1, tableBytes);
+        }
+        double entryBytes = entries * rowBytes(path.index().columnIds().size());
+        return covering
+                ? new Cost(entries * ENTRY_ROWS, 0, 1, entryBytes)
+                : new Cost(entries * (ENTRY_ROWS + FETCH_ROWS), 0, 2, tableBytes);
+    }
+
+    /// @param scan the cost of the path for one outer row
+    public static Cost lookupJoin(AccessPath path, Cost scan, double outerRows) {
+        if (!path.isPoint()) {
+            // Batches share the round trips that fetch rows.
+            return new Cost(scan.rows(), 0, 1, scan.bytes()).multiplyBy(outerRows);
+        }
+        return new Cost(scan.rows() + PROBE_ROWS * path.seeks(), 0, 0, scan.bytes())
+                .multiplyBy(outerRows)
+                .plus(new Cost(0, 0, scan.roundTrips(), 0));
+    }
+
+    public static Cost hashJoin(double probeRows, double buildRows) {
+        return Cost.ofCpu(buildRows * HASH_BUILD_CPU + probeRows * HASH_PROBE_CPU);
+    }
+
+    /// Costs more than a hash join of the same inputs, whose time depends less on wrong estimates.
+    public static Cost nestedLoop(double outerRows, double innerRows) {
+        return hashJoin(outerRows, innerRows).plus(Cost.ofCpu(outerRows * innerRows * PAIR_CPU));
+    }
+
+    /// Grouping, DISTINCT, INTERSECT and EXCEPT.
+    public static Cost hashing(double rows) {
+        return Cost.ofCpu(rows * HASH_BUILD_CPU);
+    }
+
+    /// Aggregation of rows that need no hash table, because they are one group or arrive group by group.
+    public static Cost accumulating(double rows) {
+        return Cost.ofCpu(rows * ACCUMULATE_CPU);
+    }
+
+    public static Cost streamAggregate(double rows, double groups) {
+        return accumulating(rows).plus(Cost.ofCpu(groups * GROUP_CPU));
+    }
+
+    public static Cost sort(double rows) {
+        double comparisons = Math.log(rows) / Math.log(2);
+        return Cost.ofCpu(rows * Math.max(SORT_CPU_MIN, comparisons * COMPARISON_CPU));
+    }
+
+    public static Cost topN(double rows, double kept) {
+        return Cost.ofCpu(Math.min(sort(rows).cpu(), rows * TOP_N_CPU + sort(kept).cpu()));
+    }
+
+    /// A filter, projection or other operator that handles one row at a time.
+    public static Cost pipelined(double rows) {
+        return Cost.ofCpu(rows * EXPRESSION_CPU);
+    }
+
+    /// The cost of planning a statement over so many tables.
+    public static Cost planning(int tables, boolean fastPath) {
+        return Cost.ofCpu((fastPath ? 25 : 100) * (tables + 1.0));
+    }
+
+    private static double rowBytes(int columns) {
+        return ROW_HEADER_BYTES + COLUMN_BYTES * columns;
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.sql.optimize.metadata;
+
+import io.quorate.sql.algebra.Expr;
+import java.util.List;
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.optimize.statistics.AnalyzedColumn;
+import io.quorate.sql.optimize.statistics.GroupCount;
+import io.quorate.sql.optimize.statistics.Selectivity;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Sort;
+
+/// Estimates how many rows a logical node returns.
+final class RowCounts {
+    /// For table functions and recursive queries, of which nothing is known.
+    private static final double UNKNOWN_ROWS = 100;
+
+    private static final double ROWS_PER_SET = 10;
+
+    /// A query that asks for rows without a match expects some.
+    private static final double UNMATCHED_MIN = 0.1;
+
+    /// Keeps the estimates of large cross joins finite.
+    private static final double ROWS_MAX = 1e40;
+
+    private final Metadata metadata;
+
+    RowCounts(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    double of(RelNode node) {
+        double rows =
+                switch (node) {
+                    case LogicalScan scan -> scan(scan);
+                    case MultiJoin join -> multiJoin(join);
+                    case Sort sort -> Nodes.spec(sort).outputRows(input(sort, 0));
+                    default -> operator(node, Nodes.requireOperator(node));
+                };
+        return rows >= 1 ? Math.min(rows, ROWS_MAX) : 1;
+    }
+
+    private static double scan(LogicalScan scan) {
+        Selectivity selectivity = Selectivities.ofScan(scan, 0);
+        for (AccessPath path : scan.read().paths()) {
+            if (path.isPoint()) {
+                return path.seeks() * selectivity.of(Exprs.and(path.rest()));
+            }
+        }
+        return scan.getTable().getRowCount() * selectivity.of(Exprs.and(scan.read().conjuncts()));
+    }
+
+    private double multiJoin(MultiJoin join) {
+        double logarithm = 0;
+        for (RelNode input : join.getInputs()) {
+            logarithm += Math.log(metadata.getRowCount(input));
+        }
+        for (double selectivity : Selectivities.ofEdges(join).values()) {
+            logarithm += Math.log(selectivity);
+        }
+        return Math.exp(logarithm);
+    }
+
+    private double operator(RelNode node, Rel operator) {
+        return switch (operator) {
+            case Rel.Values values -> values.rows().size();
+            case Rel.TableFunction _, Rel.Recursive _, Rel.Change _ -> UNKNOWN_ROWS;
+            case Rel.CommonScan scan ->
+                    metadata.scope().commonTableRows().getOrDefault(scan.id(), UNKNOWN_ROWS);
+            case Rel.With with -> input(node, with.tables().size());
+            case Rel.Project _, Rel.Window _, Rel.LockRows _ -> input(node, 0);
+            case Rel.Distinct distinct ->
+                    groups(
+                            node,
+                            distinct.slots().stream().map(Nodes.columns(node, 0)::get).toList());
+            case Rel.ProjectSet _ -> input(node, 0) * ROWS_PER_SET;
+            case Rel.Filter filter ->
+                    input(node, 0)
+                            * new Selectivity(Selectivities.ofInputs(node)).of(filter.condition());
+            case Rel.Join join -> join(node, join);
+            case Rel.Lateral lateral ->
+                    input(node, 0)
+                            * Math.max(1, metadata.scope().lateral(lateral.right()).node().rows());
+            case Rel.Aggregate aggregate ->
+                    aggregate.sets().sets().size() * groups(node, aggregate.groups());
+            case Rel.SetOperation operation ->
+                    input(node, 0) + (operation.kind() == Rel.SetKind.UNION ? input(node, 1) : 0);
+            case Rel.Scan _, Rel.Sort _, Rel.Limit _ ->
+                    throw Check.unreachable("scans and sorts have nodes of their own");
+        };
+    }
+
+    private double join(RelNode node, Rel.Join join) {
+        double left = input(node, 0);
+        double right = input(node, 1);
+        double pairs =
+                left
+                        * right
+                        * Selectivities.ofJoin(
+                                node, join.kind(), Exprs.conjuncts(join.condition()));
+        // The fraction of left rows with a match, if pairs are spread over them at random.
+        double matched = -Math.expm1(-Math.max(1, pairs) / left);
+        return switch (join.kind()) {
+            case INNER -> pairs;
+            case LEFT -> Math.max(pairs, left);
+            case RIGHT -> Math.max(pairs, right);
+            case FULL -> Math.max(pairs, left + right);
+            case SEMI -> left * matched;
+            case ANTI -> left * Math.max(UNMATCHED_MIN, 1 - matched);
+        };
+    }
+
+    private double groups(RelNode node, List<Expr> keys) {
+        return GroupCount.of(
+                keys, Selectivities.ofInputs(node), this::fractionScanned, input(node, 0));
+    }
+
+    private double fractionScanned(AnalyzedColumn column) {
+        LogicalScan scan = (LogicalScan) column.source();
+        return metadata.getRowCount(scan) / scan.getTable().getRowCount();
+    }
+
+    private double input(RelNode node, int ordinal) {
+        return metadata.getRowCount(node.getInput(ordinal));
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorate.sql.optimize.metadata;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.statistics.AnalyzedColumn;
+import io.quorate.sql.optimize.statistics.Selectivity;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.util.ImmutableBitSet;
+import org.jspecify.annotations.Nullable;
+
+/// Estimates the selectivity of predicates over logical nodes, from the statistics of the tables that their
+/// columns come from.
+public final class Selectivities {
+    /// Keeps products of selectivities from becoming zero.
+    private static final double JOIN_SELECTIVITY_MIN = 1e-9;
+
+    private Selectivities() {}
+
+    /// Of predicates over the rows of a scan that begin at a slot.
+    public static Selectivity ofScan(LogicalScan scan, int firstSlot) {
+        return new Selectivity(
+                new Origins(slot -> slot < firstSlot ? null : new Column(scan, slot - firstSlot)));
+    }
+
+    /// The statistics of the columns of the node's inputs.
+    static Selectivity.Columns ofInputs(RelNode node) {
+        return new Origins(slot -> Column.ofInputs(node, slot).origin());
+    }
+
+    /// The fraction of row pairs that satisfy conjuncts of a join.
+    static double ofJoin(RelNode join, JoinKind kind, List<Expr> conjuncts) {
+        Expr condition =
+                Exprs.and(conjuncts.stream().filter(each -> !isImplied(join, each)).toList());
+        Selectivity.Columns columns = ofInputs(join);
+        Selectivity selectivity =
+                kind == JoinKind.INNER ? Selectivity.ofJoin(columns) : new Selectivity(columns);
+        return Math.max(JOIN_SELECTIVITY_MIN, selectivity.of(condition));
+    }
+
+    /// The selectivity between each set of inputs that conjuncts connect. Conjuncts between the same inputs
+    /// are estimated together, because they often form one key.
+    public static Map<BitSet, Double> ofEdges(MultiJoin join) {
+        Map<BitSet, List<Expr>> edges = new LinkedHashMap<>();
+        for (Expr conjunct : join.conjuncts()) {
+            edges.computeIfAbsent(join.inputsOf(conjunct), _ -> new ArrayList<>()).add(conjunct);
+        }
+        Map<BitSet, Double> selectivities = new LinkedHashMap<>();
+        edges.forEach((inputs, conjuncts) ->
+                selectivities.put(inputs, ofJoin(join, JoinKind.INNER, conjuncts)));
+        return selectivities;
+    }
+
+    /// Whether both sides of an equality have already been filtered to a constant.
+    private static boolean isImplied(RelNode join, Expr conjunct) {
+        Equality equality = Equality.of(conjunct);
+        Equality mirrored = equality == null ? null : equality.mirrored();
+        return equality != null
+                && mirrored != null
+                && Column.ofInputs(join, equality.slot()).constant() != null
+                && Column.ofInputs(join, mirrored.slot()).constant() != null;
+    }
+
+    private record Origins(IntFunction<@Nullable Column> origins) implements Selectivity.Columns {
+        @Override
+        public @Nullable AnalyzedColumn of(int slot) {
+            Column origin = origins.apply(slot);
+            if (origin == null || !(origin.node() instanceof LogicalScan scan)) {
+                return null;
+            }
+            TableDescriptor table = scan.read().table();
+            return table == null ? null : AnalyzedColumn.of(scan, table, origin.slot());
+        }
+
+        @Override
+        public double distinctByKey(int slot) {
+            Column origin = origins.apply(slot);
+            return origin != null
+                            && origin.node() instanceof LogicalScan scan
+                            && scan.getTable().isKey(ImmutableBitSet.of(origin.slot()))
+                    ? scan.getTable().getRowCount()
+                    : 0;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.sql.optimize.option;
+
+/// The optimizations. No answer depends on any of them, which tests check by switching each off.
+public enum PlannerRule {
+    /// Two filters over each other are one.
+    MERGE_FILTERS,
+    /// Filters go below projections.
+    FILTER_BELOW_PROJECTION,
+    /// Filters go into joins and through them, and make inner joins of outer ones.
+    FILTER_INTO_JOIN,
+    /// Filters go below UNION, INTERSECT and EXCEPT.
+    FILTER_BELOW_SET_OPERATION,
+    /// Filters go below lateral joins, sorts, groupings, windows and DISTINCT.
+    TRANSPOSE_FILTERS,
+    /// Two projections over each other are one.
+    MERGE_PROJECTIONS,
+    /// Projections that change nothing go.
+    REMOVE_PROJECTIONS,
+    /// Projections of tables move above joins.
+    PULL_UP_PROJECTIONS,
+    /// A constant that a join column equals also filters the other side.
+    TRANSITIVE_PREDICATES,
+    /// Left joins on a unique key are removed if nothing reads their right side.
+    REMOVE_JOINS,
+    /// Semi-joins and anti-joins move below inner joins.
+    MOVE_SEMI_JOINS,
+    /// Lateral subqueries that only filter and project become joins.
+    DECORRELATE_LATERALS,
+    /// Either side of a join may be the one that is hashed or looked up.
+    COMMUTE_JOINS,
+    /// Access by a unique key and statements without tables bypass Calcite.
+    FAST_PATH,
+    /// EXISTS and IN become joins.
+    UNNEST_SUBQUERIES,
+    /// A correlated subquery that runs often is computed for all rows at once.
+    GROUP_SUBQUERIES,
+    /// What all sides of an OR ask is asked once, and what they ask of one table is asked of it alone.
+    FACTOR_CONDITIONS,
+    /// Inner joins are carried out in another order than written.
+    REORDER_JOINS,
+    /// Equal rows find each other by a hash table.
+    HASH_JOIN,
+    /// The right rows of a join are looked up by an index.
+    LOOKUP_JOIN,
+    /// Tables are read by an index.
+    INDEX_ACCESS,
+    /// ORDER BY, min and max use the order of an index.
+    INDEX_ORDER,
+    /// The distinct keys of a small IN or EXISTS subquery are looked up in the outer table.
+    COMMUTE_SEMI_JOINS,
+    /// A sort below a LIMIT keeps only the rows that will be asked for.
+    TOP_ROWS,
+    /// Filters, groups and limits are computed by the regions that hold the rows.
+    REGION_WORK
+}

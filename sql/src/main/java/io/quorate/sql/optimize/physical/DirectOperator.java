@@ -1,0 +1,157 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.algebra.WindowCall;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// A logical operator that has a single implementation and no say in the order of its input.
+record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
+    @Override
+    public List<RelNode> inputs() {
+        return node.getInputs();
+    }
+
+    @Override
+    public @Nullable List<Requirement> requirements(Requirement required) {
+        List<Requirement> requirements =
+                new ArrayList<>(
+                        Collections.nCopies(
+                                inputs().size(),
+                                isPipelined() ? required.unordered() : Requirement.NONE));
+        if (operator instanceof Rel.With) {
+            requirements.set(requirements.size() - 1, required);
+            return requirements;
+        }
+        return required.isOrdered() ? null : requirements;
+    }
+
+    /// Whether it returns rows before it has read all of its input.
+    private boolean isPipelined() {
+        return switch (operator) {
+            case Rel.ProjectSet _, Rel.LockRows _ -> true;
+            case Rel.SetOperation operation -> operation.kind() == Rel.SetKind.UNION;
+            default -> false;
+        };
+    }
+
+    @Override
+    public Cost cost(Requirement required) {
+        double rows = inputs().stream().mapToDouble(Metadata::rows).sum();
+        double read = isPipelined() ? rows * required.fraction() : rows;
+        return switch (operator) {
+            case Rel.Window _ -> CostModel.sort(read);
+            case Rel.SetOperation _ -> CostModel.hashing(read);
+            default -> CostModel.pipelined(Metadata.rows(node) * required.fraction());
+        };
+    }
+
+    @Override
+    public PlanOutput build(Requirement required, List<PlanOutput> outputs, PlanBuilder builder) {
+        List<PlanNode> inputs = outputs.stream().map(builder::inOrder).toList();
+        return PlanOutput.of(build(inputs, Metadata.rows(node), builder));
+    }
+
+    private PlanNode build(List<PlanNode> inputs, double rows, PlanBuilder builder) {
+        return switch (operator) {
+            case Rel.Values values ->
+                    new PlanNode.Values(
+                            values.rows().stream().map(builder::compileAll).toList(),
+                            List.copyOf(values.types()),
+                            values.rows().size());
+            case Rel.TableFunction function ->
+                    new PlanNode.FunctionScan(
+                            function.alias(),
+                            builder.compileAll(function.calls()),
+                            function.ordinality(),
+                            rows);
+            case Rel.ProjectSet project ->
+                    new PlanNode.ProjectSet(
+                            inputs.getFirst(), builder.compileAll(project.expressions()), rows);
+            case Rel.Window window -> window(window, inputs.getFirst(), builder);
+            case Rel.SetOperation operation ->
+                    new PlanNode.SetOperation(
+                            operation.kind(),
+                            operation.all(),
+                            inputs.get(0),
+                            inputs.get(1),
+                            operation.types(),
+                            rows);
+            case Rel.LockRows lock ->
+                    new PlanNode.LockRows(inputs.getFirst(), lock.targets(), rows);
+            case Rel.With with -> with(with, inputs);
+            case Rel.CommonScan scan -> new PlanNode.CommonScan(scan.id(), scan.name(), rows);
+            case Rel.Recursive recursive ->
+                    new PlanNode.Recursive(
+                            recursive.id(),
+                            recursive.name(),
+                            recursive.all(),
+                            inputs.get(0),
+                            inputs.get(1),
+                            List.copyOf(recursive.types()),
+                            rows);
+            case Rel.Change change -> builder.changes().apply(change.statement());
+            case Rel.Scan _,
+                    Rel.Filter _,
+                    Rel.Project _,
+                    Rel.Join _,
+                    Rel.Lateral _,
+                    Rel.Aggregate _,
+                    Rel.Distinct _,
+                    Rel.Sort _,
+                    Rel.Limit _ ->
+                    throw Check.unreachable("the operator has implementations of its own");
+        };
+    }
+
+    private static PlanNode window(Rel.Window window, PlanNode input, PlanBuilder builder) {
+        List<PlanNode.FramedCall> calls = new ArrayList<>();
+        for (WindowCall call : window.calls()) {
+            calls.add(
+                    new PlanNode.FramedCall(
+                            call,
+                            builder.compileAll(call.arguments()),
+                            builder.compileOptional(call.filter()),
+                            builder.compileOptional(call.frame().start().offset()),
+                            builder.compileOptional(call.frame().end().offset())));
+        }
+        return new PlanNode.Window(
+                input,
+                builder.compileAll(window.partition()),
+                builder.compileAll(window.order().stream().map(Order::key).toList()),
+                window.order(),
+                calls,
+                window.input().types().size(),
+                input.rows());
+    }
+
+    private static PlanNode with(Rel.With with, List<PlanNode> inputs) {
+        List<PlanNode.CommonPlan> tables = new ArrayList<>();
+        for (Rel.CommonTable table : with.tables()) {
+            tables.add(
+                    new PlanNode.CommonPlan(
+                            table.id(),
+                            table.name(),
+                            inputs.get(tables.size()),
+                            runsOnce(table.rel())));
+        }
+        return new PlanNode.With(tables, inputs.getLast(), inputs.getLast().rows());
+    }
+
+    /// A volatile WITH query that depends on nothing around it is not repeated with its subquery.
+    private static boolean runsOnce(Rel query) {
+        return Rels.isVolatile(query)
+                && !Rels.isCorrelated(query)
+                && Rels.outerTables(query).isEmpty();
+    }
+}

@@ -1,0 +1,143 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.optimize.distribute.RegionPushdown;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.optimize.rel.SortSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Sort;
+import org.jspecify.annotations.Nullable;
+
+/// Lists the physical operators that can compute a logical node.
+public final class Implementations {
+    private final Set<PlannerRule> rules;
+    private final RegionPushdown pushdown;
+
+    public Implementations(Set<PlannerRule> rules, RegionPushdown pushdown) {
+        this.rules = rules;
+        this.pushdown = pushdown;
+    }
+
+    /// @param node no [MultiJoin]
+    public List<PhysicalOperator> of(RelNode node) {
+        if (node instanceof LogicalScan scan) {
+            return scans(scan);
+        }
+        if (node instanceof Sort sort) {
+            return sorts(sort, Nodes.spec(sort));
+        }
+        return switch (Nodes.requireOperator(node)) {
+            case Rel.Filter filter -> List.of(new FilterRows(node, filter.condition()));
+            case Rel.Project project -> List.of(new ProjectRows(node, project.expressions()));
+            case Rel.Join join -> joins(node, join);
+            case Rel.Lateral lateral -> List.of(new LateralJoin(node, lateral));
+            case Rel.Aggregate aggregate -> aggregates(node, aggregate);
+            case Rel.Distinct distinct ->
+                    DistinctRows.all(node, distinct.slots(), usesIndexOrder());
+            case Rel other -> List.of(new DirectOperator(node, other));
+        };
+    }
+
+    private List<PhysicalOperator> scans(LogicalScan scan) {
+        List<PhysicalOperator> operators = new ArrayList<>();
+        boolean byKey = false;
+        if (uses(PlannerRule.INDEX_ACCESS)) {
+            for (AccessPath path : scan.read().paths()) {
+                operators.add(new IndexScan(scan, path));
+                byKey |= path.isPoint();
+            }
+        }
+        // A table may have grown since ANALYZE, but a lookup by key stays cheap.
+        if (!byKey) {
+            operators.add(seqScan(scan));
+        }
+        return operators;
+    }
+
+    private SeqScan seqScan(LogicalScan scan) {
+        return new SeqScan(
+                scan, uses(PlannerRule.REGION_WORK) ? pushdown.portableConjuncts(scan.read()) : -1);
+    }
+
+    /// A scan of the input that its regions filter completely; null if the input is none.
+    private @Nullable SeqScan pushedScan(RelNode input) {
+        if (!(Nodes.logical(input) instanceof LogicalScan scan)
+                || (uses(PlannerRule.INDEX_ACCESS)
+                        && scan.read().paths().stream().anyMatch(AccessPath::isPoint))) {
+            return null;
+        }
+        SeqScan seqScan = seqScan(scan);
+        return seqScan.isFullyPushed() ? seqScan : null;
+    }
+
+    private List<PhysicalOperator> sorts(Sort sort, SortSpec spec) {
+        List<PhysicalOperator> operators = new ArrayList<>();
+        if (spec.keys().isEmpty() || usesIndexOrder()) {
+            operators.add(new PresortedLimit(sort, spec));
+        }
+        if (!spec.keys().isEmpty()) {
+            boolean topN = spec.limit() != null && uses(PlannerRule.TOP_ROWS);
+            operators.add(new SortRows(sort, spec, topN));
+            SeqScan scan = topN ? pushedScan(sort.getInput()) : null;
+            if (scan != null) {
+                operators.add(new PushedTopN(sort, spec, scan));
+            }
+        }
+        return operators;
+    }
+
+    private List<PhysicalOperator> aggregates(RelNode node, Rel.Aggregate aggregate) {
+        List<PhysicalOperator> operators = new ArrayList<>();
+        operators.add(new HashAggregate(node, aggregate));
+        SeqScan scan = pushedScan(node.getInput(0));
+        if (scan != null && pushdown.canAggregate(scan.scan().read().requireTable(), aggregate)) {
+            operators.add(new PushedAggregate(node, aggregate, scan));
+        }
+        if (usesIndexOrder()
+                && aggregate.sets().isPlain()
+                && !aggregate.groups().isEmpty()
+                && aggregate.groups().stream().noneMatch(Exprs::hasSideEffects)) {
+            operators.add(new StreamAggregate(node, aggregate));
+        }
+        MinMaxAggregate minMax = usesIndexOrder() ? MinMaxAggregate.of(node, aggregate) : null;
+        if (minMax != null) {
+            operators.add(minMax);
+        }
+        return operators;
+    }
+
+    private List<PhysicalOperator> joins(RelNode node, Rel.Join join) {
+        List<PhysicalOperator> operators = new ArrayList<>();
+        JoinSides written = JoinSides.of(node, join);
+        List<JoinSides> orientations = new ArrayList<>(List.of(written));
+        if (uses(PlannerRule.COMMUTE_JOINS) && written.canSwap()) {
+            orientations.add(written.swapped());
+        }
+        for (JoinSides sides : orientations) {
+            operators.add(HashJoin.of(sides, uses(PlannerRule.HASH_JOIN)));
+            if (uses(PlannerRule.LOOKUP_JOIN)) {
+                operators.addAll(LookupJoin.all(sides));
+            }
+        }
+        if (uses(PlannerRule.LOOKUP_JOIN) && uses(PlannerRule.COMMUTE_SEMI_JOINS)) {
+            operators.addAll(SemiJoinLookup.all(written));
+        }
+        return operators;
+    }
+
+    private boolean usesIndexOrder() {
+        return uses(PlannerRule.INDEX_ORDER) && uses(PlannerRule.INDEX_ACCESS);
+    }
+
+    private boolean uses(PlannerRule rule) {
+        return rules.contains(rule);
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.AccessPaths;
+import io.quorate.sql.optimize.range.Slots;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.plan.IndexAccess;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.TableRows;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.calcite.rel.RelNode;
+
+/// An access path to a table whose key operands come from an outer row.
+///
+/// @param path over the outer row followed by the table's
+record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path) {
+    /// The paths that use at least one join conjunct.
+    ///
+    /// @param conjuncts over the outer row followed by the table's
+    static List<IndexLookup> all(RelNode inner, int outerWidth, List<Expr> conjuncts) {
+        if (!(Nodes.logical(inner) instanceof LogicalScan scan)
+                || scan.read().table() == null
+                || scan.read().conjuncts().stream().anyMatch(Exprs::isVolatile)) {
+            return List.of();
+        }
+        TableRead read = scan.read();
+        List<Expr> all = new ArrayList<>();
+        conjuncts.forEach(conjunct -> all.add(read.typed(conjunct, outerWidth)));
+        List<Expr> joining = List.copyOf(all);
+        read.conjuncts().forEach(conjunct -> all.add(Exprs.shift(conjunct, outerWidth)));
+        return AccessPaths.of(
+                        read.requireTable(),
+                        read.scan().hidden(),
+                        all,
+                        outerWidth,
+                        expr -> !Exprs.isVolatile(expr) && Exprs.slots(expr).length() <= outerWidth)
+                .stream()
+                .filter(path -> !Collections.disjoint(path.conditions(), joining))
+                .map(path -> new IndexLookup(scan, outerWidth, path))
+                .toList();
+    }
+
+    Cost cost(double outerRows) {
+        double entries = IndexScan.entries(scan, path, outerWidth);
+        Cost once =
+                CostModel.indexScan(
+                        scan.read().requireTable(),
+                        path,
+                        read().isCoveredBy(path, List.of()),
+                        entries);
+        return CostModel.lookupJoin(path, once, outerRows);
+    }
+
+    /// @param outerColumns where the outer row's columns are in the rows of `outer`
+    PlanNode build(
+            JoinKind kind,
+            PlanNode outer,
+            List<Expr> outerColumns,
+            double rows,
+            PlanBuilder builder) {
+        List<Expr> both = new ArrayList<>(outerColumns);
+        both.addAll(Nodes.columns(scan, outerWidth));
+        UnaryOperator<Expr> placed = expr -> Exprs.replaceColumns(expr, both);
+        List<Expr> filter = new ArrayList<>();
+        List<Expr> residual = new ArrayList<>();
+        for (Expr conjunct : path.rest()) {
+            if (Slots.isOn(conjunct, outerWidth, Integer.MAX_VALUE)) {
+                filter.add(Exprs.shift(conjunct, -outerWidth));
+            } else {
+                residual.add(placed.apply(conjunct));
+            }
+        }
+        IndexAccess access = path.access(operand -> builder.compile(placed.apply(operand)));
+        Rel.Scan table = scan.read().scan();
+        return new PlanNode.LookupJoin(
+                kind,
+                outer,
+                table.withKey()
+                        ? new TableRows(scan.read().requireTable())
+                        : read().rows(List.of()),
+                table.alias(),
+                table.withKey(),
+                access.withConditions(access.conditions().stream().map(placed).toList()),
+                builder.condition(filter),
+                builder.condition(residual),
+                rows);
+    }
+
+    /// With the columns that the remaining conjuncts read.
+    private TableRead read() {
+        BitSet rest = Slots.of(path.rest()).get(outerWidth, outerWidth + Nodes.width(scan));
+        return scan.read().withColumns(Slots.union(scan.read().columns(), rest));
+    }
+}

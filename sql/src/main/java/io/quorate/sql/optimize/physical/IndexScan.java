@@ -1,0 +1,68 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.metadata.Selectivities;
+import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the ranges of an access path, in the direction that gives the required order.
+record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator {
+    /// The entries that a path reads for one set of operands.
+    ///
+    /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
+    static double entries(LogicalScan scan, AccessPath path, int firstSlot) {
+        if (path.isPoint()) {
+            return path.seeks();
+        }
+        double selectivity = path.selectivity(Selectivities.ofScan(scan, firstSlot)::of);
+        return Math.max(path.seeks(), scan.getTable().getRowCount() * selectivity);
+    }
+
+    @Override
+    public List<RelNode> inputs() {
+        return List.of();
+    }
+
+    @Override
+    public @Nullable List<Requirement> requirements(Requirement required) {
+        return directed(required) == null ? null : List.of();
+    }
+
+    @Override
+    public Cost cost(Requirement required) {
+        if (!required.isOrdered() && !path.isConstrained()) {
+            return Cost.INFINITE;
+        }
+        // A union collects all row keys before it returns the first row.
+        double fraction = path.isUnion() ? 1 : required.fraction();
+        TableRead read = scan.read();
+        return CostModel.indexScan(
+                read.requireTable(),
+                path,
+                read.isCoveredBy(path, path.rest()),
+                entries(scan, path, 0) * fraction);
+    }
+
+    @Override
+    public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
+        return PlanOutput.of(
+                scan.read()
+                        .indexScan(
+                                Check.present(directed(required), "the path has the order"),
+                                builder.compiler(),
+                                Metadata.rows(scan)));
+    }
+
+    private @Nullable AccessPath directed(Requirement required) {
+        return required.isOrdered()
+                ? path.orderedBy(required.mapKeys(key -> scan.read().typed(key, 0)).order())
+                : path;
+    }
+}

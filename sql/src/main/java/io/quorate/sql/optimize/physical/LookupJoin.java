@@ -1,0 +1,53 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.plan.PlanNode;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up the matches of each outer row in an index. It keeps the order of the outer side.
+record LookupJoin(JoinSides sides, IndexLookup lookup) implements PhysicalOperator {
+    static List<LookupJoin> all(JoinSides sides) {
+        if (sides.kind() == JoinKind.RIGHT || sides.kind() == JoinKind.FULL) {
+            return List.of();
+        }
+        return IndexLookup.all(sides.inner(), sides.outerWidth(), sides.conjuncts()).stream()
+                .map(lookup -> new LookupJoin(sides, lookup))
+                .toList();
+    }
+
+    @Override
+    public List<RelNode> inputs() {
+        return List.of(sides.outer());
+    }
+
+    @Override
+    public @Nullable List<Requirement> requirements(Requirement required) {
+        Requirement outer = sides.ofOuter(required);
+        return outer == null ? null : List.of(outer);
+    }
+
+    @Override
+    public Cost cost(Requirement required) {
+        return lookup.cost(Metadata.rows(sides.outer()) * required.fraction());
+    }
+
+    @Override
+    public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
+        PlanOutput outer = inputs.getFirst();
+        List<Expr> outerColumns = outer.columns(sides.outer(), 0);
+        PlanNode plan =
+                lookup.build(
+                        sides.kind(),
+                        builder.asIs(outer),
+                        outerColumns,
+                        Metadata.rows(sides.node()),
+                        builder);
+        return sides.output(plan, outerColumns, Nodes.columns(sides.inner(), sides.outerWidth()));
+    }
+}

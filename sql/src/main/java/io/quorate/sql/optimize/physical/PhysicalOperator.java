@@ -1,0 +1,23 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.optimize.cost.Cost;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// One way to compute a logical node.
+public interface PhysicalOperator {
+    /// The logical nodes that it reads.
+    List<RelNode> inputs();
+
+    /// What it requires of each input in order to meet a requirement; null if it cannot meet it.
+    @Nullable List<Requirement> requirements(Requirement required);
+
+    /// Its own cost, without that of its inputs.
+    Cost cost(Requirement required);
+
+    /// Called only for the chosen operator, so subqueries in its expressions are planned once.
+    ///
+    /// @param inputs the plans chosen for [#inputs]
+    PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder);
+}

@@ -1,0 +1,64 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.distribute.Distribution;
+import io.quorate.sql.optimize.distribute.RegionPushdown;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.rel.SortSpec;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Sort;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the order of ORDER BY from its input, and stops reading it at the LIMIT.
+record PresortedLimit(Sort node, SortSpec spec) implements PhysicalOperator {
+    /// Applies the LIMIT and OFFSET, if there are any.
+    static PlanNode limited(PlanNode input, SortSpec spec, double rows, PlanBuilder builder) {
+        if (!spec.isLimited()) {
+            return input;
+        }
+        Scalar limit = builder.compileOptional(spec.limit());
+        Scalar offset = builder.compileOptional(spec.offset());
+        return new PlanNode.Limit(
+                limit == null
+                        ? input
+                        : RegionPushdown.limit(Distribution.rowByRow(input), limit, offset, rows),
+                limit,
+                offset,
+                rows);
+    }
+
+    @Override
+    public List<RelNode> inputs() {
+        return node.getInputs();
+    }
+
+    @Override
+    public @Nullable List<Requirement> requirements(Requirement required) {
+        if (!spec.delivers(required.order())) {
+            return null;
+        }
+        double fraction =
+                spec.limit() == null
+                        ? required.fraction()
+                        : spec.fractionRead(Metadata.rows(node.getInput()));
+        return List.of(new Requirement(spec.order(), fraction));
+    }
+
+    @Override
+    public Cost cost(Requirement required) {
+        return Cost.ZERO;
+    }
+
+    @Override
+    public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
+        PlanOutput input = inputs.getFirst();
+        return spec.isLimited()
+                ? new PlanOutput(
+                        limited(builder.asIs(input), spec, Metadata.rows(node), builder),
+                        input.columns())
+                : input;
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.algebra.AggregateCall.Order;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// What an operator requires of the rows of its input.
+///
+/// @param order over the input's row; empty if any will do
+/// @param fraction how much of the input is expected to be read, above 0 and at most 1. A LIMIT makes it
+///     small, which favours plans that return their first rows early
+public record Requirement(List<Order> order, double fraction) {
+    /// All rows, in any order.
+    public static final Requirement NONE = new Requirement(List.of(), 1);
+
+    boolean isOrdered() {
+        return !order.isEmpty();
+    }
+
+    Requirement unordered() {
+        return new Requirement(List.of(), fraction);
+    }
+
+    /// Whether the order reads only columns below this slot.
+    boolean isWithin(int width) {
+        return order.stream().allMatch(each -> Exprs.slots(each.key()).length() <= width);
+    }
+
+    /// An order that meets this requirement and makes rows with equal keys adjacent; null if there is none.
+    @Nullable Requirement groupedBy(List<Expr> keys) {
+        Set<Expr> missing = new LinkedHashSet<>(keys);
+        for (Order each : order) {
+            if (!missing.isEmpty() && !keys.contains(each.key())) {
+                return null;
+            }
+            missing.remove(each.key());
+        }
+        boolean descending = isOrdered() && order.getLast().descending();
+        List<Order> extended = new ArrayList<>(order);
+        missing.forEach(key -> extended.add(new Order(key, descending, descending)));
+        return new Requirement(extended, fraction);
+    }
+
+    Requirement mapKeys(UnaryOperator<Expr> mapping) {
+        return new Requirement(
+                order.stream()
+                        .map(each ->
+                                new Order(
+                                        mapping.apply(each.key()),
+                                        each.descending(),
+                                        each.nullsFirst()))
+                        .toList(),
+                fraction);
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.metadata.Selectivities;
+import io.quorate.sql.optimize.range.Slots;
+import io.quorate.sql.optimize.range.TableRead;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.row.TableRows;
+import java.util.BitSet;
+import java.util.List;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a whole table or system view.
+///
+/// @param pushed how many leading conjuncts the regions evaluate; the gateway evaluates the rest, so their
+///     order is kept. -1 if the gateway reads whole rows
+record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
+    boolean isFullyPushed() {
+        return pushed == scan.read().conjuncts().size();
+    }
+
+    double tableRows() {
+        return scan.getTable().getRowCount();
+    }
+
+    @Override
+    public List<RelNode> inputs() {
+        return List.of();
+    }
+
+    @Override
+    public @Nullable List<Requirement> requirements(Requirement required) {
+        return required.isOrdered() ? null : List.of();
+    }
+
+    @Override
+    public Cost cost(Requirement required) {
+        double fraction = required.fraction();
+        // Rows in a range of the primary key lie together, perhaps at the end of the table.
+        boolean clustered =
+                scan.read().paths().stream()
+                        .anyMatch(path ->
+                                path.index().primary() && !path.isUnion() && path.isConstrained());
+        return CostModel.tableScan(
+                clustered ? tableRows() : tableRows() * fraction,
+                sentRows() * fraction,
+                pushed < 0 ? Nodes.width(scan) : sentColumns().cardinality());
+    }
+
+    @Override
+    public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
+        return PlanOutput.of(build(builder));
+    }
+
+    PlanNode build(PlanBuilder builder) {
+        TableRead read = scan.read();
+        String alias = read.scan().alias();
+        List<Expr> conjuncts = read.conjuncts();
+        double rows = Metadata.rows(scan);
+        if (read.scan().relation() instanceof SystemView view) {
+            return new PlanNode.ViewScan(view, alias, builder.condition(conjuncts), rows);
+        }
+        TableRows table = read.rows(conjuncts);
+        if (pushed < 0) {
+            return new PlanNode.TableScan(
+                    table, alias, read.scan().withKey(), builder.condition(conjuncts), rows);
+        }
+        List<Expr> remote = conjuncts.subList(0, pushed);
+        PlanNode gathered =
+                builder.pushdown()
+                        .scan(
+                                new PlanNode.TableScan(
+                                        table, alias, false, builder.condition(remote), sentRows()),
+                                remote,
+                                sentColumns());
+        return isFullyPushed()
+                ? gathered
+                : new PlanNode.Filter(gathered, builder.compile(Exprs.and(local())), rows);
+    }
+
+    private List<Expr> local() {
+        return scan.read().conjuncts().subList(pushed, scan.read().conjuncts().size());
+    }
+
+    private BitSet sentColumns() {
+        return Slots.union(scan.read().columns(), Slots.of(local()));
+    }
+
+    private double sentRows() {
+        if (isFullyPushed()) {
+            return Metadata.rows(scan);
+        }
+        Expr remote = Exprs.and(scan.read().conjuncts().subList(0, Math.max(0, pushed)));
+        return Math.max(1, tableRows() * Selectivities.ofScan(scan, 0).of(remote));
+    }
+}

@@ -1,0 +1,136 @@
+package io.quorate.sql.optimize.range;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.ScalarCompiler;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a query reads of one table or system view: the rows that satisfy some conjuncts, and some columns.
+public final class TableRead {
+    private final Rel.Scan scan;
+    private final List<Expr> conjuncts;
+    private final BitSet columns;
+    private @Nullable List<AccessPath> paths;
+
+    /// All rows and columns.
+    public TableRead(Rel.Scan scan) {
+        this(scan, List.of(), new BitSet());
+        columns.set(0, scan.types().size());
+        TableDescriptor table = table();
+        MaterializedQuery view = table == null ? null : table.query();
+        if (view != null && !view.populated()) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "materialized view \""
+                                    + scan.relation().name()
+                                    + "\" has not been populated")
+                    .withHint("Use the REFRESH MATERIALIZED VIEW command.");
+        }
+    }
+
+    private TableRead(Rel.Scan scan, List<Expr> conjuncts, BitSet columns) {
+        this.scan = scan;
+        this.conjuncts = conjuncts;
+        this.columns = columns;
+    }
+
+    /// With more conjuncts, evaluated after the present ones.
+    public TableRead and(List<Expr> more) {
+        List<Expr> all = new ArrayList<>(conjuncts);
+        more.forEach(conjunct -> all.add(typed(conjunct, 0)));
+        return new TableRead(scan, all, columns);
+    }
+
+    public TableRead withColumns(BitSet wanted) {
+        return new TableRead(scan, conjuncts, wanted);
+    }
+
+    public Rel.Scan scan() {
+        return scan;
+    }
+
+    /// Null for a system view.
+    public @Nullable TableDescriptor table() {
+        return scan.relation() instanceof TableDescriptor table ? table : null;
+    }
+
+    public TableDescriptor requireTable() {
+        return Check.present(table(), "the relation is a stored table");
+    }
+
+    public List<Expr> conjuncts() {
+        return conjuncts;
+    }
+
+    /// The columns that operators above the scan read; the others may be NULL.
+    public BitSet columns() {
+        return columns;
+    }
+
+    /// The index paths for its conjuncts.
+    public List<AccessPath> paths() {
+        if (paths == null) {
+            TableDescriptor table = table();
+            paths =
+                    table == null
+                            ? List.of()
+                            : AccessPaths.of(table, scan.hidden(), conjuncts, 0, Exprs::isRowless);
+        }
+        return paths;
+    }
+
+    /// Restores the type modifiers of the table's columns, which index expressions are matched with.
+    ///
+    /// @param firstSlot where the table's columns begin in the row that the expression reads
+    public Expr typed(Expr expr, int firstSlot) {
+        List<? extends RelationColumn> declared = scan.relation().columns();
+        return Exprs.rewrite(
+                expr,
+                each -> {
+                    if (each instanceof Expr.ColumnRef column) {
+                        int position = column.slot() - firstSlot;
+                        if (position >= 0 && position < declared.size()) {
+                            SqlType type = declared.get(position).type();
+                            if (type.typmod() != column.type().typmod()) {
+                                return new Expr.ColumnRef(column.slot(), type);
+                            }
+                        }
+                    }
+                    return each;
+                });
+    }
+
+    /// The decoder for the wanted columns and those that the filter reads.
+    public TableRows rows(List<Expr> filter) {
+        return new TableRows(requireTable(), Slots.union(columns, Slots.of(filter)));
+    }
+
+    /// @param path one of [#paths], in either direction
+    public PlanNode indexScan(AccessPath path, ScalarCompiler compiler, double rows) {
+        return new PlanNode.IndexScan(
+                rows(path.rest()),
+                scan.alias(),
+                scan.withKey(),
+                path.access(compiler::compile),
+                compiler.condition(path.rest()),
+                rows);
+    }
+
+    /// Whether the path's index entries suffice, so that no row is fetched.
+    public boolean isCoveredBy(AccessPath path, List<Expr> filter) {
+        return !scan.withKey() && !path.index().primary() && rows(filter).isCoveredBy(path.index());
+    }
+}

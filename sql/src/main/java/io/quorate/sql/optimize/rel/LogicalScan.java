@@ -1,0 +1,37 @@
+package io.quorate.sql.optimize.rel;
+
+import io.quorate.sql.optimize.range.TableRead;
+import java.util.List;
+import org.apache.calcite.plan.RelOptCluster;
+import org.apache.calcite.plan.RelOptTable;
+import org.apache.calcite.rel.core.TableScan;
+import org.jspecify.annotations.Nullable;
+
+/// A scan of a table or system view. Column pruning moves the filter above it into its [TableRead].
+public final class LogicalScan extends TableScan {
+    private final TableRead read;
+
+    LogicalScan(RelOptCluster cluster, RelOptTable table, TableRead read) {
+        super(cluster, cluster.traitSet(), List.of(), table);
+        this.read = read;
+    }
+
+    public TableRead read() {
+        return read;
+    }
+
+    public LogicalScan with(TableRead newRead) {
+        return new LogicalScan(getCluster(), table, newRead);
+    }
+
+    /// The scans of a self-join stay apart, because estimates tell tables apart by their scans.
+    @Override
+    public boolean deepEquals(@Nullable Object other) {
+        return this == other;
+    }
+
+    @Override
+    public int deepHashCode() {
+        return getId();
+    }
+}

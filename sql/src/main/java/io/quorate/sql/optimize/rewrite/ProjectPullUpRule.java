@@ -1,0 +1,103 @@
+package io.quorate.sql.optimize.rewrite;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.optimize.rel.LogicalScan;
+import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.rel.NodeRule;
+import io.quorate.sql.optimize.rel.Nodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Join;
+import org.apache.calcite.rel.logical.LogicalFilter;
+import org.apache.calcite.rel.logical.LogicalJoin;
+import org.apache.calcite.rel.logical.LogicalProject;
+import org.jspecify.annotations.Nullable;
+
+/// Moves a projection of a table or inner join above the join that reads it. The tables of a view or derived
+/// table can then be reordered with the others and looked up by index.
+final class ProjectPullUpRule extends NodeRule<RelNode> {
+    ProjectPullUpRule() {
+        super(RelNode.class);
+    }
+
+    @Override
+    protected List<RelNode> apply(RelNode node) {
+        if (!(node instanceof MultiJoin || node instanceof LogicalJoin)) {
+            return List.of();
+        }
+        List<@Nullable List<Expr>> projections = new ArrayList<>();
+        for (int i = 0; i < node.getInputs().size(); i++) {
+            boolean padded =
+                    node instanceof Join join
+                            && (i == 0
+                                    ? join.getJoinType().generatesNullsOnLeft()
+                                    : join.getJoinType().generatesNullsOnRight());
+            projections.add(movable(Nodes.logical(node.getInput(i)), padded));
+        }
+        if (projections.stream().allMatch(Objects::isNull)) {
+            return List.of();
+        }
+        List<RelNode> inputs = new ArrayList<>();
+        List<Expr> columns = new ArrayList<>();
+        int firstSlot = 0;
+        for (int i = 0; i < projections.size(); i++) {
+            RelNode input = node.getInput(i);
+            List<Expr> projection = projections.get(i);
+            if (projection == null) {
+                columns.addAll(Nodes.columns(input, firstSlot));
+            } else {
+                input = Nodes.logical(input).getInput(0);
+                for (Expr expr : projection) {
+                    columns.add(Exprs.shift(expr, firstSlot));
+                }
+            }
+            inputs.add(input);
+            firstSlot += Nodes.width(input);
+        }
+        return List.of(
+                Nodes.project(
+                        joined(node, inputs, columns), columns.subList(0, Nodes.width(node))));
+    }
+
+    private static RelNode joined(RelNode node, List<RelNode> inputs, List<Expr> columns) {
+        if (node instanceof MultiJoin join) {
+            return MultiJoin.of(
+                    inputs,
+                    Exprs.conjuncts(Exprs.replaceColumns(Exprs.and(join.conjuncts()), columns)));
+        }
+        Rel.Join join = (Rel.Join) Nodes.requireOperator(node);
+        return Nodes.join(
+                join.kind(),
+                inputs.get(0),
+                inputs.get(1),
+                Exprs.replaceColumns(join.condition(), columns));
+    }
+
+    /// The expressions of a projection that can move; else null.
+    ///
+    /// @param padded whether the join fills the input's columns with NULL, which only plain columns pass on
+    private static @Nullable List<Expr> movable(RelNode input, boolean padded) {
+        if (!(input instanceof LogicalProject project)) {
+            return null;
+        }
+        RelNode below = Nodes.logical(project.getInput());
+        while (below instanceof LogicalFilter filter) {
+            below = Nodes.logical(filter.getInput());
+        }
+        if (!(below instanceof LogicalScan || below instanceof MultiJoin)) {
+            return null;
+        }
+        List<Expr> expressions = ((Rel.Project) Nodes.requireOperator(project)).expressions();
+        return expressions.stream()
+                        .allMatch(expr ->
+                                padded
+                                        ? expr instanceof Expr.ColumnRef
+                                        : !Exprs.containsSubquery(expr))
+                ? expressions
+                : null;
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorate.sql.optimize.search;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.optimize.physical.Implementations;
+import io.quorate.sql.optimize.physical.PhysicalOperator;
+import io.quorate.sql.optimize.physical.Requirement;
+import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.rel.NodeRule;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.calcite.plan.RelOptRuleCall;
+import org.apache.calcite.plan.volcano.RelSubset;
+import org.apache.calcite.rel.RelNode;
+
+/// Offers Volcano every physical operator for a logical node. Volcano passes requirements down to them.
+final class ImplementationRule extends NodeRule<RelNode> {
+    private final Implementations implementations;
+
+    ImplementationRule(Implementations implementations) {
+        super(RelNode.class);
+        this.implementations = implementations;
+    }
+
+    @Override
+    public boolean matches(RelOptRuleCall call) {
+        RelNode node = call.rel(0);
+        return !(node instanceof MultiJoin || node instanceof RelSubset);
+    }
+
+    @Override
+    protected List<PhysicalRel> apply(RelNode node) {
+        List<PhysicalRel> physical = new ArrayList<>();
+        for (PhysicalOperator operator : implementations.of(node)) {
+            physical.add(
+                    Check.present(
+                            PhysicalRel.of(node, operator, Requirement.NONE),
+                            "every operator can return all its rows"));
+        }
+        return physical;
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.sql.optimize.search;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.physical.PhysicalOperator;
+import io.quorate.sql.optimize.physical.PlanBuilder;
+import io.quorate.sql.optimize.physical.PlanOutput;
+import io.quorate.sql.optimize.physical.Requirement;
+import io.quorate.sql.optimize.rel.QuorateRel;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.calcite.plan.Convention;
+import org.apache.calcite.plan.DeriveMode;
+import org.apache.calcite.plan.RelOptCluster;
+import org.apache.calcite.plan.RelOptPlanner;
+import org.apache.calcite.plan.RelOptRule;
+import org.apache.calcite.plan.RelTraitSet;
+import org.apache.calcite.rel.PhysicalNode;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.metadata.RelMetadataQuery;
+import org.jspecify.annotations.Nullable;
+
+/// A physical operator under one requirement, as a node of Volcano's memo.
+final class PhysicalRel extends QuorateRel implements PhysicalNode {
+    static final Convention CONVENTION = new Convention.Impl("PHYSICAL", PhysicalRel.class);
+
+    private final PhysicalOperator operator;
+    private final Requirement required;
+    private @Nullable Cost cost;
+
+    private PhysicalRel(
+            RelNode sibling,
+            RelTraitSet traits,
+            List<RelNode> inputs,
+            PhysicalOperator operator,
+            Requirement required) {
+        super(sibling.getCluster(), traits, inputs, sibling.getRowType());
+        this.operator = operator;
+        this.required = required;
+    }
+
+    /// Null if the operator cannot meet the requirement.
+    ///
+    /// @param sibling any node with the same rows
+    static @Nullable PhysicalRel of(
+            RelNode sibling, PhysicalOperator operator, Requirement required) {
+        List<Requirement> requirements = operator.requirements(required);
+        if (requirements == null) {
+            return null;
+        }
+        RelOptCluster cluster = sibling.getCluster();
+        List<RelNode> inputs = new ArrayList<>();
+        for (RelNode input : operator.inputs()) {
+            inputs.add(RelOptRule.convert(input, traits(cluster, requirements.get(inputs.size()))));
+        }
+        return new PhysicalRel(sibling, traits(cluster, required), inputs, operator, required);
+    }
+
+    static RelTraitSet traits(RelOptCluster cluster, Requirement required) {
+        RelTraitSet traits = cluster.traitSet().replace(CONVENTION);
+        return required.equals(Requirement.NONE)
+                ? traits
+                : traits.replace(new Collation(required.order()))
+                        .replace(new RowGoal(required.fraction()));
+    }
+
+    /// @param chosen a tree that Volcano has extracted
+    static PlanOutput build(RelNode chosen, PlanBuilder builder) {
+        PhysicalRel node = (PhysicalRel) chosen;
+        List<PlanOutput> inputs = new ArrayList<>();
+        for (RelNode input : node.getInputs()) {
+            inputs.add(build(input, builder));
+        }
+        return node.operator.build(node.required, inputs, builder);
+    }
+
+    @Override
+    public @Nullable RelNode passThrough(RelTraitSet traits) {
+        Collation collation = Check.present(traits.getTrait(Collation.DEFINITION), "a collation");
+        RowGoal goal = Check.present(traits.getTrait(RowGoal.DEFINITION), "a row goal");
+        Requirement requirement = new Requirement(collation.keys(), goal.fraction());
+        return traits.getConvention() == CONVENTION ? of(this, operator, requirement) : null;
+    }
+
+    @Override
+    public DeriveMode getDeriveMode() {
+        return DeriveMode.PROHIBITED;
+    }
+
+    @Override
+    public Cost computeSelfCost(RelOptPlanner planner, RelMetadataQuery metadata) {
+        if (cost == null) {
+            cost = operator.cost(required);
+        }
+        return cost;
+    }
+
+    @Override
+    public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
+        return new PhysicalRel(this, traits, inputs, operator, required);
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.sql.optimize.statistics;
+
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/// A column of a table that was analysed.
+///
+/// @param source the same for all columns of one row of the table
+public record AnalyzedColumn(
+        Object source,
+        TableDescriptor table,
+        TableStatistics ofTable,
+        int columnId,
+        ColumnStatistics statistics) {
+
+    public static @Nullable AnalyzedColumn of(Object source, TableDescriptor table, int position) {
+        TableStatistics known = table.statistics();
+        if (known == null || position < 0 || position >= table.columns().size()) {
+            return null;
+        }
+        ColumnDescriptor column = table.columns().get(position);
+        ColumnStatistics statistics = known.column(column.id());
+        return statistics == null
+                ? null
+                : new AnalyzedColumn(source, table, known, column.id(), statistics);
+    }
+
+    ColumnSelectivity shares() {
+        ColumnDescriptor column = table.columns().get(table.positionOf(columnId));
+        return new ColumnSelectivity(statistics, column.type());
+    }
+
+    /// Whether no two rows have the same values in these columns.
+    static boolean areUnique(TableDescriptor table, Collection<Integer> columnIds) {
+        for (IndexDescriptor index : table.indexes()) {
+            if (index.unique()
+                    && !index.isPartial()
+                    && !index.columnIds().isEmpty()
+                    && columnIds.containsAll(index.columnIds())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorate.sql.plan;
+
+import io.quorate.sql.algebra.Certainty;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Expr.Constant;
+import io.quorate.sql.algebra.Expr.Subquery;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the [Scalar]s of a plan, by planning the subqueries in expressions.
+public final class ScalarCompiler {
+    /// Plans the queries inside expressions.
+    public interface SubqueryPlanner {
+        PlanNode plan(Rel query);
+
+        /// Plans a query of which only the first row is read.
+        default PlanNode planFirstRow(Rel query) {
+            return plan(query);
+        }
+
+        /// How to compute what the subquery gives for all arguments; null where that is impossible.
+        ///
+        /// @param single what computes it for some
+        default @Nullable GroupedPlan planGrouped(Subquery subquery, PlanNode single) {
+            return null;
+        }
+    }
+
+    private final SubqueryPlanner planner;
+
+    public ScalarCompiler(SubqueryPlanner planner) {
+        this.planner = planner;
+    }
+
+    public Scalar compile(Expr expr) {
+        if (!Exprs.containsSubquery(expr)) {
+            return Scalar.of(expr);
+        }
+        List<Subplan> subplans = new ArrayList<>();
+        planSubqueries(expr, subplans);
+        return new Scalar(expr, subplans);
+    }
+
+    public List<Scalar> compileAll(List<Expr> expressions) {
+        return expressions.stream().map(this::compile).toList();
+    }
+
+    /// Null if there are no conjuncts.
+    public @Nullable Scalar condition(List<Expr> conjuncts) {
+        return conjuncts.isEmpty() ? null : compile(Exprs.and(conjuncts));
+    }
+
+    private void planSubqueries(Expr expr, List<Subplan> subplans) {
+        for (Expr operand : evaluatedOperands(expr)) {
+            planSubqueries(operand, subplans);
+        }
+        if (expr instanceof Subquery subquery) {
+            PlanNode plan =
+                    subquery.kind() == Expr.SubqueryKind.EXISTS
+                            ? planner.planFirstRow(withoutOutputs(subquery.query()))
+                            : planner.plan(subquery.query());
+            GroupedPlan grouped =
+                    subquery.arguments().isEmpty() ? null : planner.planGrouped(subquery, plan);
+            subplans.add(new Subplan(subquery, plan, grouped));
+        }
+    }
+
+    /// Leaves out what the executor skips because the result is certain.
+    private static List<Expr> evaluatedOperands(Expr expr) {
+        return switch (expr) {
+            case Expr.Call _, Expr.InList _ when Certainty.isNull(expr) ->
+                    expr.children().stream().filter(Certainty::isComputedConstant).toList();
+            case Expr.CaseOf _ when Certainty.isNull(expr) -> List.of();
+            case Expr.And _ when expr.children().contains(Constant.FALSE) -> List.of();
+            case Expr.Or _ when expr.children().contains(Constant.TRUE) -> List.of();
+            default -> expr.children();
+        };
+    }
+
+    /// EXISTS does not evaluate the select list of its query.
+    private static Rel withoutOutputs(Rel query) {
+        return switch (query) {
+            case Rel.Project project ->
+                    new Rel.Project(
+                            project.input(),
+                            project.expressions().stream()
+                                    .map(each ->
+                                            each instanceof Expr.Leaf
+                                                    ? each
+                                                    : Constant.nullOf(each.type()))
+                                    .toList());
+            case Rel.Limit limit when limit.offset() == null ->
+                    limit.withInputs(List.of(withoutOutputs(limit.input())));
+            default -> query;
+        };
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.sql.compare;
+
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.statistics.Statistics;
+import io.quorate.sql.script.LoneNode;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+
+/// Answers with one planner rule switched off, a different one in turn.
+final class RuleRotation implements Answer.Source {
+    private final List<Answer.Source> engines = new ArrayList<>();
+    private int current;
+
+    /// The node's tables must exist.
+    RuleRotation(LoneNode node) {
+        for (PlannerRule rule : PlannerRule.values()) {
+            Planner planner =
+                    new Planner(Statistics.ANALYZED, EnumSet.complementOf(EnumSet.of(rule)));
+            engines.add(new QuorateSource(node.engine(planner)));
+        }
+    }
+
+    void switchOff(int turn) {
+        current = turn % engines.size();
+    }
+
+    @Override
+    public Answer ask(String sql) {
+        return engines.get(current).ask(sql);
+    }
+
+    @Override
+    public void close() {
+        engines.forEach(Answer.Source::close);
+    }
+}
