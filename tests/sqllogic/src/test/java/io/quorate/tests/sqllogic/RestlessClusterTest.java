@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -83,13 +82,14 @@ final class RestlessClusterTest {
                     String sql = block.split("\n----", 2)[0];
                     List<String> right = comparable(sql, expected.transcribe(sql));
                     List<String> given = comparable(sql, actual.transcribe(sql));
-                    if (differences.isEmpty()
-                            && given.toString().contains("ERROR 40001")
+                    if (given.toString().contains("ERROR 40001")
                             && sql.toLowerCase(Locale.ROOT).startsWith("alter table")
                             && expected.transcribe("SHOW transaction_isolation")
                                     .contains("repeatable read")) {
-                        Assumptions.abort(
-                                "ALTER TABLE at REPEATABLE READ fails on a cluster: " + sql);
+                        // Documented: on a cluster such DDL must come first in its transaction.
+                        // The reference has no snapshots, so its transaction is failed by hand.
+                        expected.transcribe("SELECT 1 / 0");
+                        continue;
                     }
                     if (!given.equals(right)) {
                         differences.add(

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 class SchemaSimTest {
     @Test
     void rowsSurviveSchemaChangesUnderFaults() {
-        new SeedRunner("SchemaSimTest", 4).oneAtATime().run(SchemaRun::run);
+        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 8;
+        new SeedRunner("SchemaSimTest", seeds).oneAtATime().run(SchemaRun::run);
     }
 }
