@@ -58,6 +58,11 @@ public final class ConstraintChecks {
         public Deferral deferral() {
             return reference.key().deferral();
         }
+
+        /// Such a row violates MATCH FULL, unless it changes before the check.
+        public boolean isPartlyNull() {
+            return !hasAll(row, reference.positions());
+        }
     }
 
     /// A row with values that no other may have, where the index takes them twice.
@@ -204,14 +209,11 @@ public final class ConstraintChecks {
         for (int position : reference.positions()) {
             nulls += row[position] == null ? 1 : 0;
         }
-        if (nulls == 0) {
+        if (nulls == 0 || (reference.key().full() && nulls < reference.positions().length)) {
             queue(new Referring(table, reference, rowKey, row));
             if (referringKeys != null) {
                 referringKeys.add(rowKey);
             }
-        } else if (reference.key().full() && nulls < reference.positions().length) {
-            throw violation(table, reference)
-                    .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
         }
     }
 

@@ -242,7 +242,7 @@ public final class ConstraintChecker {
         Map<ByteSlice, List<Referring>> wanted = new LinkedHashMap<>();
         while (!referring.isEmpty()) {
             Referring next = referring.remove();
-            ByteSlice key = keyOf(next, frame);
+            ByteSlice key = next.isPartlyNull() ? null : keyOf(next, frame);
             if (key != null) {
                 wanted.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(next);
             } else if (isThere(next, frame.context().transaction())) {
@@ -347,6 +347,10 @@ public final class ConstraintChecker {
     }
 
     private static QuorateException notPresent(Referring row, Frame frame) {
+        if (row.isPartlyNull()) {
+            return ConstraintChecks.violation(row.table(), row.reference())
+                    .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
+        }
         TableDescriptor table = row.table().rows().table();
         int[] positions =
                 row.reference().key().columnIds().stream().mapToInt(table::positionOf).toArray();
