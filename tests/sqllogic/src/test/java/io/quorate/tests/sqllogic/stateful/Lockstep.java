@@ -94,6 +94,11 @@ final class Lockstep implements AutoCloseable {
             // A change can be invalid for several reasons, which are checked in another order.
             return actual.matches("(0A|22|23|2B|42).*");
         }
+        if (expected.equals("428C9") && actual.startsWith("22")) {
+            // Quorate coerces each constant as it binds it, so before it sees a later generated
+            // column.
+            return true;
+        }
         return expected.equals(actual)
                 || DATA_ERRORS.containsAll(
                         List.of(expected.substring(0, 2), actual.substring(0, 2)));
