@@ -50,7 +50,7 @@ final class Lockstep implements AutoCloseable {
         history.add(sql);
         List<String> expected = postgres.transcribe(sql);
         String expectedState = sqlState(expected);
-        if (isNotComparable(sql, expectedState)) {
+        if (isNotComparable(sql, expectedState) || isReferenceBug(expected)) {
             // Leaves Quorate's transaction in the same state.
             quorate.ask(sql.equals("COMMIT") ? "ROLLBACK" : "SELECT 1 / 0");
             return false;
@@ -85,6 +85,12 @@ final class Lockstep implements AutoCloseable {
                 || state.equals("XX000")
                 || (state.equals("0A000") && sql.contains("DO UPDATE"))
                 || (state.equals("23505") && (sql.startsWith("UPDATE") || sql.startsWith("MERGE")));
+    }
+
+    /// PostgreSQL 15 confuses a generated column's domain with its base type in some partitioned tables.
+    private static boolean isReferenceBug(List<String> lines) {
+        return lines.stream()
+                .anyMatch(line -> line.matches("ERROR 42804: attribute .* has wrong type"));
     }
 
     private static boolean isSameError(String sql, String expected, String actual) {
