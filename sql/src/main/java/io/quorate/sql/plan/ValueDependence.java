@@ -42,9 +42,28 @@ final class ValueDependence {
                                     || isLimited(join.input());
                     case PlanNode.HashJoin _, PlanNode.NestedLoop _, PlanNode.LateralJoin _ ->
                             node.inputs().stream().anyMatch(ValueDependence::isLimited);
+                    // A smaller limit might be served from an index, with lookups.
+                    case PlanNode.TopRows top ->
+                            hasParameter(top.limit().expr()) && isJoin(top.input(), true);
+                    case PlanNode.Limit limit -> isLimited(limit) && isJoin(limit.input(), false);
                     default -> false;
                 };
         return here || PhysicalPlan.partsOf(node).stream().anyMatch(ValueDependence::in);
+    }
+
+    /// @param lookups whether a lookup join counts by itself
+    private static boolean isJoin(PlanNode node, boolean lookups) {
+        return switch (node) {
+            case PlanNode.HashJoin _, PlanNode.NestedLoop _ -> true;
+            case PlanNode.LookupJoin join -> lookups || isJoin(join.input(), false);
+            case PlanNode.Project _,
+                    PlanNode.Filter _,
+                    PlanNode.Staged _,
+                    PlanNode.LockRows _,
+                    PlanNode.Sort _ ->
+                    isJoin(node.inputs().getFirst(), lookups);
+            default -> false;
+        };
     }
 
     private static boolean isLimited(PlanNode node) {
