@@ -13,6 +13,9 @@ INSERT INTO purchase (customer_id, amount) VALUES (2, 19.99) RETURNING id, at;
 SELECT * FROM customer;
 SELECT * FROM customer WHERE id = 2;
 SELECT name FROM customer WHERE name LIKE 'a%' ORDER BY name DESC LIMIT 10;
+SELECT * FROM purchase WHERE id > 10 ORDER BY id LIMIT 10;
+SELECT min(id), max(id) FROM purchase;
+SELECT DISTINCT c.name FROM customer c LEFT JOIN purchase p ON p.customer_id = c.id WHERE c.id = 2;
 SELECT c.name, count(*), sum(p.amount), max(p.at)
   FROM customer c JOIN purchase p ON p.customer_id = c.id
  GROUP BY c.name HAVING count(*) > 1 ORDER BY 3 DESC;

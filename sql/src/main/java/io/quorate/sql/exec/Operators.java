@@ -18,6 +18,7 @@ import io.quorate.sql.exec.join.LateralJoinOperator;
 import io.quorate.sql.exec.join.LookupJoinOperator;
 import io.quorate.sql.exec.join.NestedLoopOperator;
 import io.quorate.sql.exec.row.CommonOperators;
+import io.quorate.sql.exec.row.MaterializeOperator;
 import io.quorate.sql.exec.row.RecursiveOperator;
 import io.quorate.sql.exec.row.RowOperators;
 import io.quorate.sql.exec.row.SetOperators;
@@ -88,6 +89,7 @@ final class Operators implements OperatorFactory {
             case PlanNode.StreamAggregate stream ->
                     new StreamAggregateOperator(
                             create(stream.input(), frame), stream.aggregate(), frame);
+            case PlanNode.Materialize materialize -> new MaterializeOperator(materialize, frame);
             case PlanNode.Gather gather -> new GatherOperator(gather, frame);
             case PlanNode.FinalAggregate aggregate -> new FinalAggregateOperator(aggregate, frame);
             case PlanNode.PartialAggregate aggregate ->

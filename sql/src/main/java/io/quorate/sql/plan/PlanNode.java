@@ -241,6 +241,9 @@ public sealed interface PlanNode {
             @Nullable Scalar startOffset,
             @Nullable Scalar endOffset) {}
 
+    /// Rows that all invocations of a correlated subquery share. Its input is not correlated.
+    record Materialize(PlanNode input, double rows) implements Single {}
+
     record Sort(PlanNode input, List<SortKey> keys, double rows) implements Single {}
 
     /// @param limit and `offset` are without a row; a null limit is none

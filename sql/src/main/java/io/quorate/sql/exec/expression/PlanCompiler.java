@@ -83,7 +83,7 @@ public final class PlanCompiler {
             case PlanNode.PartialAggregate _ -> {}
             case PlanNode.Staged _, PlanNode.Given _, PlanNode.Sort _, PlanNode.Distinct _ -> {}
             case PlanNode.SetOperation _, PlanNode.With _, PlanNode.CommonScan _ -> {}
-            case PlanNode.Recursive _, PlanNode.LockRows _ -> {}
+            case PlanNode.Recursive _, PlanNode.LockRows _, PlanNode.Materialize _ -> {}
         }
     }
 

@@ -29,9 +29,18 @@ public final class CommonTable implements Frame.Resource {
     private boolean isComplete;
 
     public CommonTable(PlanNode.CommonPlan table, Frame frame) {
-        this.plan = table.plan();
+        this(table.plan(), frame, table.changes());
+    }
+
+    /// For a plan that only reads.
+    public CommonTable(PlanNode plan, Frame frame) {
+        this(plan, frame, false);
+    }
+
+    private CommonTable(PlanNode plan, Frame frame, boolean modifiesData) {
+        this.plan = plan;
         this.frame = frame;
-        this.modifiesData = table.changes();
+        this.modifiesData = modifiesData;
     }
 
     public RowSource read() {

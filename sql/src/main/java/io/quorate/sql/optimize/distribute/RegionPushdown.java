@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds what of a plan the regions can do. Each step is offered what is below it and given that again
 /// where nothing can be done.
 public final class RegionPushdown {
-    /// A query that runs for each row around it reads smaller tables as fast by itself.
-    private static final double CORRELATED_ROWS_MIN = 4_096;
+    /// A correlated subquery materializes a smaller table instead of sending its arguments to the regions.
+    public static final double CORRELATED_ROWS_MIN = 4_096;
 
     private final ScalarCompiler compiler;
     private final Statistics statistics;

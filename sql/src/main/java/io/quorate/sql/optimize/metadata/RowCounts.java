@@ -1,8 +1,7 @@
 package io.quorate.sql.optimize.metadata;
 
-import io.quorate.sql.algebra.Expr;
-import java.util.List;
 import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.range.AccessPath;
@@ -12,6 +11,7 @@ import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.statistics.AnalyzedColumn;
 import io.quorate.sql.optimize.statistics.GroupCount;
 import io.quorate.sql.optimize.statistics.Selectivity;
+import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
 

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.distribute.RegionPushdown;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.metadata.Selectivities;
 import io.quorate.sql.optimize.range.Slots;
@@ -81,9 +82,21 @@ record SeqScan(LogicalScan scan, int pushed) implements PhysicalOperator {
                                         table, alias, false, builder.condition(remote), sentRows()),
                                 remote,
                                 sentColumns());
-        return isFullyPushed()
-                ? gathered
-                : new PlanNode.Filter(gathered, builder.compile(Exprs.and(local())), rows);
+        if (isFullyPushed()) {
+            return gathered;
+        }
+        // A subquery over a small table asks its regions once, not for each outer row.
+        PlanNode input =
+                isCorrelated(local())
+                                && !isCorrelated(remote)
+                                && tableRows() < RegionPushdown.CORRELATED_ROWS_MIN
+                        ? new PlanNode.Materialize(gathered, gathered.rows())
+                        : gathered;
+        return new PlanNode.Filter(input, builder.compile(Exprs.and(local())), rows);
+    }
+
+    private static boolean isCorrelated(List<Expr> conjuncts) {
+        return Exprs.any(Exprs.and(conjuncts), Expr.Correlated.class::isInstance);
     }
 
     private List<Expr> local() {

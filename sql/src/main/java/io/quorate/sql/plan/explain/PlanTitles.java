@@ -62,6 +62,7 @@ final class PlanTitles {
                         case INTERSECT -> "HashSetOp Intersect" + (operation.all() ? " All" : "");
                         case EXCEPT -> "HashSetOp Except" + (operation.all() ? " All" : "");
                     };
+            case PlanNode.Materialize _ -> "Materialize";
             case PlanNode.With with -> "With";
             case PlanNode.CommonScan scan -> "CTE Scan on " + scan.name();
             case PlanNode.Recursive recursive -> "Recursive Union";
