@@ -12,6 +12,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
@@ -53,9 +54,14 @@ public final class RegionRouter implements RegionClient {
     /// @param local the regions of this node; null where it has none
     /// @param nodes all nodes that may hold regions, this one too
     public RegionRouter(Env env, @Nullable LocalRegions local, Supplier<List<NodeId>> nodes) {
+        this(env, local, new RegionManagement(nodes, () -> null));
+    }
+
+    RegionRouter(Env env, @Nullable LocalRegions local, RegionManagement management) {
         this.env = env;
         this.local = local;
-        finder = new RegionFinder(env, local, nodes, cache);
+        finder =
+                new RegionFinder(env, local, management.nodes(), management.directoryHost(), cache);
     }
 
     @Override
@@ -70,6 +76,16 @@ public final class RegionRouter implements RegionClient {
     @Override
     public RegionDescriptor regionOf(ByteSlice key) {
         return find(key).region();
+    }
+
+    @Override
+    public RegionDescriptor lastRegionOf(KeyRange range) {
+        RegionLocation known = cache.lastBefore(range.end());
+        ByteSlice from = range.start();
+        if (known != null && known.region().range().start().compareTo(from) > 0) {
+            from = known.region().range().start();
+        }
+        return regionsOf(new KeyRange(from, range.end())).getLast();
     }
 
     @Override
@@ -167,6 +183,9 @@ public final class RegionRouter implements RegionClient {
                                 if (!target.equals(route.leader())) {
                                     cache.learnLeader(route.region(), target);
                                 }
+                                if (!route.region().replicas().contains(target)) {
+                                    finder.repair(key, route.region());
+                                }
                                 yield new Next.End(
                                         mayYetCommit(answer)
                                                 ? new SendResult.Unknown(why)
@@ -245,9 +264,11 @@ public final class RegionRouter implements RegionClient {
             }
             boolean isNews = leader != null && !helpless.contains(leader);
             cache.learnLeader(route.region(), isNews ? leader : null);
-            return isFirst && !helpless.containsAll(route.region().replicas())
-                    ? new Next.TryAtOnce()
-                    : new Next.TryLater();
+            boolean allTried = helpless.containsAll(route.region().replicas());
+            if (!isNews && (allTried || !isFirst)) {
+                finder.repair(key, route.region());
+            }
+            return isFirst && (isNews || !allTried) ? new Next.TryAtOnce() : new Next.TryLater();
         }
 
         /// A leader without room hands over as soon as it finds somebody with some. Who brings new data is
@@ -276,12 +297,13 @@ public final class RegionRouter implements RegionClient {
                 }
                 case RegionError.EpochNotMatch mismatch -> {
                     why = "the borders of " + region + " changed";
-                    long asked = route.region().epoch().version();
-                    boolean isNews =
-                            mismatch.current().stream()
-                                    .anyMatch(now -> now.epoch().version() > asked);
+                    RegionEpoch asked = route.region().epoch();
+                    if (mismatch.current().stream().noneMatch(now -> now.epoch().isAfter(asked))) {
+                        // That replica lags, or waits for a snapshot.
+                        yield elsewhere(route, target, null);
+                    }
                     mismatch.current().forEach(now -> cache.learn(now, target));
-                    yield isNews ? new Next.TryAtOnce() : new Next.TryLater();
+                    yield new Next.TryAtOnce();
                 }
                 case RegionError.RegionNotFound _ -> {
                     why = target + " has no replica of " + region;

@@ -28,15 +28,19 @@ import io.quorate.region.replica.RegionRecords;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
 import io.quorate.region.replica.ReplicaMetrics;
+import io.quorate.region.replica.StoreRanges;
+import io.quorate.region.route.DirectoryReporter;
 import io.quorate.region.route.LocalRegions;
+import io.quorate.region.route.RegionDirectory;
 import io.quorate.region.route.RegionServices;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +54,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     public static final RegionId FIRST_REGION = new RegionId(2);
 
     private static final Logger log = LoggerFactory.getLogger(RegionStore.class);
+    private static final long REPORT_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final RaftStore groups;
@@ -59,6 +64,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
     private final EngineMonitor monitor;
+    private final StoreRanges ranges;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
             new ConcurrentSkipListMap<>();
 
@@ -66,6 +72,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final ReentrantLock opening = new ReentrantLock();
 
     private volatile boolean closed;
+
+    /// Ends what [#manage] started.
+    private final List<Runnable> managers = new CopyOnWriteArrayList<>();
 
     /// A store in which no programs run.
     public RegionStore(
@@ -91,6 +100,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.groups = groups;
         this.engine = engine;
         this.options = options;
+        ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
         monitor = new EngineMonitor(env, engine);
         sweepLoop = new SweepLoop(env, replicas::get);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
@@ -110,7 +120,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         ReplicaMetrics.of(env.metrics()),
                         new ComingAndGoing(),
                         flushLoop,
-                        this::overlapping,
+                        ranges,
+                        new ReentrantReadWriteLock(),
                         sweepLoop,
                         options.garbageMin());
     }
@@ -135,7 +146,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     /// Opens every region found on the engine and answers calls from now on.
     public void start() {
-        for (RegionDescriptor region : RegionRecords.readDescriptors(engine)) {
+        List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
+        ranges.own(found);
+        for (RegionDescriptor region : found) {
             open(region, Timestamp.ZERO, null);
         }
         for (GroupId group : groups.unfinished()) {
@@ -148,6 +161,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
+    }
+
+    /// Starts this store's part in the region directory, and returns a router that uses it. Once, after [#start].
+    public RegionRouter manage(RegionManagement management) {
+        RegionDirectory.serve(env);
+        DirectoryReporter reporter =
+                new DirectoryReporter(env, () -> locate(KeyRange.ALL), management.directoryHost());
+        managers.add(Periodic.start(env, "region-report", REPORT_NANOS, reporter::report)::stop);
+        return new RegionRouter(env, this, management);
     }
 
     @Override
@@ -179,13 +201,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     @Override
     public List<RegionLocation> locate(KeyRange range) {
         List<RegionLocation> found = new ArrayList<>();
-        for (RegionReplica replica : replicas.values()) {
-            RegionDescriptor region = replica.descriptor();
-            if (!region.range().intersect(range).isEmpty()) {
-                found.add(new RegionLocation(region, replica.leader()));
+        for (RegionId id : ranges.in(range)) {
+            RegionReplica replica = replicas.get(id);
+            if (replica != null) {
+                RegionDescriptor region = replica.descriptor();
+                if (!region.range().intersect(range).isEmpty()) {
+                    found.add(new RegionLocation(region, replica.leader()));
+                }
             }
         }
-        found.sort(Comparator.comparing(location -> location.region().range().start()));
         return found;
     }
 
@@ -202,6 +226,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// Requests that wait are answered as busy.
     @Override
     public void close() {
+        managers.forEach(Runnable::run);
         replicas.values().stream()
                 .filter(RegionReplica::isLeading)
                 .map(replica -> env.tasks().start("store-locks", replica::storeLocks))
@@ -289,6 +314,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         EngineBatch records = new EngineBatch();
         RegionRecords.delete(records, region.id());
         engine.write(records);
+        ranges.release(region.id());
         join(region.id());
     }
 
@@ -299,14 +325,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         log.info("joined region={}", id);
     }
 
-    private @Nullable RegionId overlapping(RegionId except, KeyRange range) {
-        for (RegionReplica replica : replicas.values()) {
-            RegionDescriptor other = replica.descriptor();
-            if (!other.id().equals(except) && !other.range().intersect(range).isEmpty()) {
-                return other.id();
-            }
-        }
-        return null;
+    private boolean hasAcceptedSnapshot(RegionId region) {
+        RaftGroup group = groups.group(region.group());
+        return group != null && group.status().commitIndex() > 0;
     }
 
     /// The same voters, the one that should lead first in front.

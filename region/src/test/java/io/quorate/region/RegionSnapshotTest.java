@@ -111,6 +111,67 @@ class RegionSnapshotTest {
     }
 
     @Test
+    void aNewStoreNeverInstallsARegionOverItsChild() {
+        NodeId fresh = new NodeId(4);
+        for (long seed = 31; seed <= 34; seed++) {
+            try (RegionCluster cluster = cluster(seed)) {
+                cluster.awaitRunning(AWAY);
+                Env env = cluster.world().env();
+                RegionClient client = new RegionRouter(env, null, () -> RegionCluster.NODES);
+                // The parent's snapshot takes seconds; that of the small child overtakes it.
+                cluster.world().run(env, () -> write(cluster, client, "c", "v".repeat(1 << 20)));
+                cluster.add(fresh);
+                cluster.awaitRunning(fresh);
+                change(cluster, MemberChange.addLearner(fresh));
+                cluster.world().runFor(Duration.ofMillis(1_000 + 300 * (seed - 30)));
+
+                cluster.world().run(env, () -> split(client));
+                cluster.world().run(env, () -> write(cluster, client, "x", "after the split"));
+                cluster.world().runFor(Duration.ofSeconds(30));
+
+                assertThat(cluster.world().halts()).isEmpty();
+                assertThat(cluster.isSame(cluster.machines()))
+                        .as("all stores hold the same")
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aRegionThatLeftAllItsCachedNodesIsFound() {
+        try (RegionCluster cluster = cluster(41)) {
+            cluster.awaitRunning(AWAY);
+            NodeId gateway = new NodeId(7);
+            cluster.add(gateway);
+            cluster.awaitRunning(gateway);
+            cluster.moveDirectory(gateway);
+            Env env = cluster.node(gateway).env();
+            RegionClient withDirectory = cluster.node(gateway).router();
+            RegionClient without = new RegionRouter(env, null, cluster::machines);
+            List<RegionClient> clients = List.of(withDirectory, without);
+            clients.forEach(
+                    client -> cluster.world().run(env, () -> write(cluster, client, "before", 1)));
+
+            for (NodeId old : RegionCluster.NODES) {
+                NodeId fresh = new NodeId(old.value() + 3);
+                cluster.add(fresh);
+                cluster.awaitRunning(fresh);
+                change(cluster, MemberChange.addLearner(fresh));
+                change(cluster, MemberChange.replace(old, fresh));
+            }
+            cluster.world().runFor(Duration.ofSeconds(5));
+            RegionCluster.NODES.forEach(cluster::losePower);
+
+            long asked = cluster.counted("quorate_region_store_lookups_total");
+            cluster.world().run(env, () -> write(cluster, withDirectory, "after", 1));
+            assertThat(cluster.counted("quorate_region_store_lookups_total"))
+                    .as("the directory knew")
+                    .isEqualTo(asked);
+            cluster.world().run(env, () -> write(cluster, without, "after", 1));
+        }
+    }
+
+    @Test
     void rotInOneRegionsLogCostsThatReplicaAlone() throws IOException {
         RegionId first = RegionStore.FIRST_REGION;
         RegionId second = new RegionId(101);

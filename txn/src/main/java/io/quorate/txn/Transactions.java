@@ -32,6 +32,7 @@ import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Transactions of one node. Construct one per node: it also serves the node's deadlock detector.
 public final class Transactions implements TransactionManager {
@@ -80,6 +81,13 @@ public final class Transactions implements TransactionManager {
     /// @param nodes all nodes that run transactions
     public GarbageCollection collectGarbage(
             List<NodeId> nodes, GarbageConfig config, Graveyard graveyard) {
+        List<NodeId> fixed = List.copyOf(nodes);
+        return collectGarbage(() -> fixed, config, graveyard);
+    }
+
+    /// For a cluster whose nodes change.
+    public GarbageCollection collectGarbage(
+            Supplier<List<NodeId>> nodes, GarbageConfig config, Graveyard graveyard) {
         GarbageCollector.Surroundings around =
                 new GarbageCollector.Surroundings(
                         services.calls(),

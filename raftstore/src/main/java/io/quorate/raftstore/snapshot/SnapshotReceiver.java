@@ -147,6 +147,11 @@ public final class SnapshotReceiver {
                     if (finish.bytes() != reception.file.offset()) {
                         return new SnapshotReply.Continue(reception.file.offset());
                     }
+                    // The replica and its neighbours may have changed since the offer.
+                    SnapshotReply verdict = inbox.judge(reception.key.group(), reception.install);
+                    if (verdict != null) {
+                        return verdict;
+                    }
                     reception.file.end();
                     files.complete(reception.key, reception.file);
                     reception.ended = true;

@@ -24,6 +24,11 @@ public interface RegionClient {
     /// The regions that cover a range, in key order, as far as known now.
     List<RegionDescriptor> regionsOf(KeyRange range);
 
+    /// The last of [#regionsOf], for a range that is not empty.
+    default RegionDescriptor lastRegionOf(KeyRange range) {
+        return regionsOf(range).getLast();
+    }
+
     /// As [#regionsOf], with the leaders as far as known now.
     default List<RegionLocation> locationsOf(KeyRange range) {
         return regionsOf(range).stream().map(region -> new RegionLocation(region, null)).toList();

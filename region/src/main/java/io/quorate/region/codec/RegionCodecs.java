@@ -35,6 +35,9 @@ public final class RegionCodecs {
                             (locations, out) -> putList(locations, out, RegionCodecs::putLocation),
                             in -> getList(in, RegionCodecs::getLocation)));
 
+    public static final Codec<Long> NUMBER =
+            new VersionedCodec<>(of((value, out) -> out.putLong(value), ByteReader::getLong));
+
     /// Without a version: part of versioned records.
     public static final Codec<RegionDescriptor> DESCRIPTOR =
             of(RegionCodecs::putDescriptor, RegionCodecs::getDescriptor);

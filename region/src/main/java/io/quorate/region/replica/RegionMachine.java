@@ -21,12 +21,16 @@ import io.quorate.region.replica.RegionRecords.Applied;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies a region's log to the engine. Entries that come together become one batch, which holds
 /// the mark of the last of them as well, so data and mark are never apart, not even after a crash.
 final class RegionMachine implements StateMachine {
     private final StorageEngine engine;
+    private final StoreRanges ranges;
+    private final Lock installing;
     private final KnownRows known;
     private final Listener listener;
 
@@ -70,15 +74,13 @@ final class RegionMachine implements StateMachine {
 
         /// Wants what was written to be flushed soon.
         void flushWanted();
-
-        /// Which other region of this store has keys in that range; null if none has.
-        @Nullable RegionId overlapping(KeyRange range);
     }
 
-    RegionMachine(
-            StorageEngine engine, KnownRows known, RegionDescriptor descriptor, Listener listener) {
-        this.engine = engine;
-        this.known = known;
+    RegionMachine(ReplicaContext context, RegionDescriptor descriptor, Listener listener) {
+        this.engine = context.engine();
+        this.ranges = context.ranges();
+        this.installing = context.installs().readLock();
+        this.known = new KnownRows(context.memos(), context.rowCache());
         this.descriptor = descriptor;
         this.listener = listener;
         applied =
@@ -186,7 +188,7 @@ final class RegionMachine implements StateMachine {
     @Override
     public @Nullable String refusal(ByteSlice label) {
         RegionDescriptor offered = RegionSnapshot.Label.decode(label).region();
-        RegionId other = listener.overlapping(offered.range());
+        RegionId other = ranges.reserve(offered);
         return other == null ? null : other + " still has keys of " + offered.id() + " here";
     }
 
@@ -198,6 +200,7 @@ final class RegionMachine implements StateMachine {
         engine.write(records);
         RegionSnapshot.clear(engine, descriptor.range());
         engine.flush();
+        ranges.release(descriptor.id());
         listener.destroyed();
     }
 
@@ -205,8 +208,18 @@ final class RegionMachine implements StateMachine {
     /// that is opened, and replaced again before anybody reads it.
     @Override
     public void install(SnapshotSource snapshot) {
+        installing.lock();
+        try {
+            replace(snapshot);
+        } finally {
+            installing.unlock();
+        }
+    }
+
+    private void replace(SnapshotSource snapshot) {
         RegionSnapshot.Label label = RegionSnapshot.Label.decode(snapshot.label());
         RegionDescriptor replacement = label.region();
+        ranges.beginInstall(replacement);
         known.beginWrite(List::of);
         RegionSnapshot.clear(engine, descriptor.range());
         RegionSnapshot.clear(engine, replacement.range());
@@ -222,6 +235,7 @@ final class RegionMachine implements StateMachine {
         engine.write(records);
         engine.flush();
         descriptor = replacement;
+        ranges.own(List.of(replacement));
         lastDivision = List.of();
         retention = label.retention();
         applied = reached;
@@ -261,6 +275,7 @@ final class RegionMachine implements StateMachine {
         }
         if (!batch.newRegions.isEmpty()) {
             lastDivision = List.copyOf(batch.newRegions);
+            ranges.own(Stream.concat(Stream.of(descriptor), lastDivision.stream()).toList());
             listener.divided(lastDivision);
         }
         return results;

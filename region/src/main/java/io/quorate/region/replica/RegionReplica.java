@@ -12,7 +12,6 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.StateMachine;
-import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionError;
@@ -28,7 +27,6 @@ import io.quorate.region.command.ResolveLockCommand;
 import io.quorate.region.command.RollbackCommand;
 import io.quorate.region.command.TxnHeartbeatCommand;
 import io.quorate.region.command.WriteCommand;
-import io.quorate.region.known.KnownRows;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -73,12 +71,7 @@ public final class RegionReplica {
             ReplicaContext context, RegionDescriptor descriptor, Timestamp newestRead) {
         this.context = context;
         guard = new ReadGuard(newestRead);
-        machine =
-                new RegionMachine(
-                        context.engine(),
-                        new KnownRows(context.memos(), context.rowCache()),
-                        descriptor,
-                        new MachineListener());
+        machine = new RegionMachine(context, descriptor, new MachineListener());
         sweeper = new Sweeper(context, machine);
     }
 
@@ -409,11 +402,6 @@ public final class RegionReplica {
         @Override
         public void flushWanted() {
             context.written().flushSoon();
-        }
-
-        @Override
-        public @Nullable RegionId overlapping(KeyRange range) {
-            return context.neighbours().overlapping(machine.descriptor().id(), range);
         }
 
         @Override

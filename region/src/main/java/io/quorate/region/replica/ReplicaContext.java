@@ -1,7 +1,6 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.env.Env;
-import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionId;
@@ -12,7 +11,7 @@ import io.quorate.region.known.RowCache;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.ReadWriteLock;
 
 /// What a replica needs of its store.
 ///
@@ -21,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param rowCache rows of all regions that were read by their keys
 /// @param births told of the regions a split made
 /// @param written told how many bytes went into the engine
-/// @param neighbours knows the other regions of the store
+/// @param ranges which replica owns which keys
+/// @param installs shared while a snapshot is installed, exclusive while a page is swept
 /// @param sweeps told which regions have something to delete
 /// @param garbageMin how many records are worth that at least
 public record ReplicaContext(
@@ -35,7 +35,8 @@ public record ReplicaContext(
         ReplicaMetrics metrics,
         Births births,
         Written written,
-        Neighbours neighbours,
+        StoreRanges ranges,
+        ReadWriteLock installs,
         Sweeps sweeps,
         long garbageMin) {
 
@@ -60,11 +61,5 @@ public record ReplicaContext(
     /// Has regions [swept][RegionReplica#sweep] before long. Must not block.
     public interface Sweeps {
         void wanted(RegionId region);
-    }
-
-    /// Knows where the other regions of the store lie.
-    public interface Neighbours {
-        /// A region other than that one that has keys in the range; null if there is none.
-        @Nullable RegionId overlapping(RegionId except, KeyRange range);
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.GarbageScan;
 import io.quorate.tso.api.Timestamp;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 
 /// Deletes what nobody can see any more from a replica's data, a page at a time. Each replica does so by
@@ -19,6 +20,7 @@ final class Sweeper {
     private static final int REST_SHARE = 4;
 
     private static final int DELETE_BYTES = 64;
+    private static final long INSTALL_WAIT_NANOS = 50_000_000L;
 
     private final ReplicaContext context;
     private final RegionMachine machine;
@@ -45,32 +47,48 @@ final class Sweeper {
     /// Goes through the whole region, unless it is stopped.
     void run(BooleanSupplier stopped) {
         Env env = context.env();
-        KeyRange range = machine.descriptor().range();
         Timestamp until = machine.retention().collected();
         long left = 0;
-        ByteSlice from = range.start();
+        ByteSlice from = machine.descriptor().range().start();
+        // Half of a snapshot may show a deletion without the versions that it hides.
+        Lock noInstalls = context.installs().writeLock();
         while (from != null) {
             if (stopped.getAsBoolean()) {
                 return;
             }
-            long began = env.clock().nanos();
-            GarbageScan.Page page;
-            try (EngineSnapshot snapshot = context.engine().snapshot()) {
-                page =
-                        GarbageScan.page(
-                                snapshot, new KeyRange(from, range.end()), until, PAGE_RECORDS);
+            if (!noInstalls.tryLock()) {
+                env.tasks().sleepNanos(INSTALL_WAIT_NANOS);
+                continue;
             }
-            int deletes = page.garbage().writes().size();
-            context.engine().write(page.garbage());
-            context.written().add((long) DELETE_BYTES * deletes);
-            context.metrics().sweptVersions().add(deletes);
-            left += page.records() - deletes;
-            from = page.resumeAt();
+            long began = env.clock().nanos();
+            try {
+                KeyRange rest = new KeyRange(from, machine.descriptor().range().end());
+                if (rest.isEmpty()) {
+                    break;
+                }
+                GarbageScan.Page page = sweepPage(rest, until);
+                left += page.records() - page.garbage().writes().size();
+                from = page.resumeAt();
+            } finally {
+                noInstalls.unlock();
+            }
             env.tasks().sleepNanos(REST_SHARE * (env.clock().nanos() - began));
         }
         kept = Math.max(0, left);
         EngineBatch record = new EngineBatch();
         RegionRecords.putSwept(record, machine.descriptor().id(), until);
         context.engine().write(record);
+    }
+
+    private GarbageScan.Page sweepPage(KeyRange range, Timestamp until) {
+        GarbageScan.Page page;
+        try (EngineSnapshot snapshot = context.engine().snapshot()) {
+            page = GarbageScan.page(snapshot, range, until, PAGE_RECORDS);
+        }
+        int deletes = page.garbage().writes().size();
+        context.engine().write(page.garbage());
+        context.written().add((long) DELETE_BYTES * deletes);
+        context.metrics().sweptVersions().add(deletes);
+        return page;
     }
 }

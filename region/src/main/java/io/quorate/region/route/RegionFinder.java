@@ -3,28 +3,50 @@ package io.quorate.region.route;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the cache by asking stores what they hold: this node's own first, then the others in turn.
+/// Fills and repairs the route cache: from this node's store, then the [RegionDirectory], and only when that
+/// is unreachable or behind, from each store in turn.
 public final class RegionFinder {
     private static final long CALL_NANOS = 1_000_000_000L;
+
+    /// The least time between two repairs of one route.
+    private static final long REPAIR_PAUSE_NANOS = 200_000_000L;
 
     private final Env env;
     private final @Nullable LocalRegions local;
     private final Supplier<List<NodeId>> nodes;
+    private final Supplier<@Nullable NodeId> directoryHost;
     private final RouteCache cache;
+    private final Set<RegionId> repairing = ConcurrentHashMap.newKeySet();
+    private final LongAdder lookups;
+    private final LongAdder storesAsked;
 
     public RegionFinder(
-            Env env, @Nullable LocalRegions local, Supplier<List<NodeId>> nodes, RouteCache cache) {
+            Env env,
+            @Nullable LocalRegions local,
+            Supplier<List<NodeId>> nodes,
+            Supplier<@Nullable NodeId> directoryHost,
+            RouteCache cache) {
         this.env = env;
         this.local = local;
         this.nodes = nodes;
+        this.directoryHost = directoryHost;
         this.cache = cache;
+        lookups = env.metrics().counter("quorate_region_directory_lookups_total");
+        storesAsked = env.metrics().counter("quorate_region_store_lookups_total");
     }
 
     /// The region of the key as known, or as someone tells; null if nobody does in time.
@@ -33,36 +55,71 @@ public final class RegionFinder {
         if (known != null) {
             return known;
         }
-        long deadline = env.clock().nanos() + timeoutNanos;
+        search(key, timeoutNanos, List.of(), () -> cache.find(key) != null);
+        return cache.find(key);
+    }
+
+    /// Looks for a newer route than one whose replicas may have moved. In the background: mostly the region only
+    /// elects a leader, and requests must not wait for a lookup at a dead node then.
+    public void repair(ByteSlice key, RegionDescriptor stale) {
+        if (!repairing.add(stale.id())) {
+            return;
+        }
+        env.tasks()
+                .start(
+                        "repair-route",
+                        () -> {
+                            try {
+                                search(
+                                        key,
+                                        Long.MAX_VALUE,
+                                        stale.replicas(),
+                                        () -> {
+                                            RegionLocation now = cache.find(key);
+                                            return now == null || !now.region().equals(stale);
+                                        });
+                                env.tasks().sleepNanos(REPAIR_PAUSE_NANOS);
+                            } finally {
+                                repairing.remove(stale.id());
+                            }
+                        });
+    }
+
+    /// @param skipped stores that are not worth asking
+    private void search(
+            ByteSlice key, long timeoutNanos, List<NodeId> skipped, BooleanSupplier isDone) {
+        Retries time = new Retries(env, timeoutNanos);
         KeyRange asked = new KeyRange(key, key.successor());
         if (local != null) {
-            learn(local.locate(asked));
-            known = cache.find(key);
+            local.locate(asked).forEach(cache::learnIfNewer);
+        }
+        NodeId host = directoryHost.get();
+        if (host != null && !isDone.getAsBoolean()) {
+            lookups.increment();
+            ask(host, RegionServices.LOOKUP, new KeyRange(key, null), time);
         }
         for (NodeId node : nodes.get()) {
-            long left = deadline - env.clock().nanos();
-            if (known != null || left <= 0) {
-                break;
+            if (isDone.getAsBoolean()) {
+                return;
             }
-            if (!node.equals(env.node()) || local == null) {
-                ask(node, asked, Math.min(left, CALL_NANOS));
-                known = cache.find(key);
-            }
-        }
-        return known;
-    }
-
-    private void ask(NodeId node, KeyRange asked, long timeoutNanos) {
-        switch (env.network().call(node, RegionServices.LOCATE, asked, timeoutNanos)) {
-            case CallResult.Answered<List<RegionLocation>> answered -> learn(answered.reply());
-            case CallResult.NotSent<List<RegionLocation>> _,
-                    CallResult.NoAnswer<List<RegionLocation>> _ -> {
-                // The next node may know.
+            if (!skipped.contains(node) && (local == null || !node.equals(env.node()))) {
+                storesAsked.increment();
+                ask(node, RegionServices.LOCATE, asked, time);
             }
         }
     }
 
-    private void learn(List<RegionLocation> locations) {
-        locations.forEach(location -> cache.learn(location.region(), location.leader()));
+    private void ask(
+            NodeId node,
+            Service<KeyRange, List<RegionLocation>> service,
+            KeyRange range,
+            Retries time) {
+        long nanos = Math.min(time.leftNanos(), CALL_NANOS);
+        if (nanos > 0
+                && env.network().call(node, service, range, nanos)
+                        instanceof
+                        CallResult.Answered<List<RegionLocation>>(List<RegionLocation> found)) {
+            found.forEach(cache::learnIfNewer);
+        }
     }
 }

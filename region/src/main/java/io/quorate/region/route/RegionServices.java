@@ -18,5 +18,13 @@ public final class RegionServices {
     public static final Service<KeyRange, List<RegionLocation>> LOCATE =
             new Service<>("region-locate", RegionCodecs.LOCATE_REQUEST, RegionCodecs.LOCATE_REPLY);
 
+    /// The first regions that meet a range, as far as the [RegionDirectory] knows.
+    public static final Service<KeyRange, List<RegionLocation>> LOOKUP =
+            new Service<>("region-lookup", RegionCodecs.LOCATE_REQUEST, RegionCodecs.LOCATE_REPLY);
+
+    /// Regions that the caller leads. Answered by a number that changes when the directory restarts.
+    public static final Service<List<RegionLocation>, Long> REPORT =
+            new Service<>("region-report", RegionCodecs.LOCATE_REPLY, RegionCodecs.NUMBER);
+
     private RegionServices() {}
 }

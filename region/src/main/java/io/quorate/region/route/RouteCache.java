@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionLocation;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// What this node knows of where the regions are. It may be out of date, and then a store says so;
-/// it never goes back: where two descriptors overlap, the one with the higher version is the newer.
+/// it never goes back: where two descriptors overlap, the one with the higher epoch is the newer.
 public final class RouteCache {
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -43,14 +44,36 @@ public final class RouteCache {
                 : null;
     }
 
-    /// Takes over what is newer than what is known. A null leader leaves the known one.
+    /// The known region that starts last before `end` (null: the last of all); null if there is none.
+    public @Nullable RegionLocation lastBefore(@Nullable ByteSlice end) {
+        Map.Entry<ByteSlice, RegionLocation> entry =
+                end == null ? routes.lastEntry() : routes.lowerEntry(end);
+        return entry == null ? null : entry.getValue();
+    }
+
+    /// Takes over what is not older than what is known. A null leader leaves the known one.
     public void learn(RegionDescriptor region, @Nullable NodeId leader) {
+        put(region, leader, true);
+    }
+
+    /// As [#learn], for second-hand answers: they do not replace the leader of a known epoch.
+    void learnIfNewer(RegionLocation location) {
+        put(location.region(), location.leader(), false);
+    }
+
+    private void put(RegionDescriptor region, @Nullable NodeId leader, boolean replacesEqual) {
+        if (region.range().isEmpty()) {
+            // A replica that waits for its snapshot.
+            return;
+        }
         lock.lock();
         try {
             NodeId newLeader = leader;
             List<ByteSlice> replaced = new ArrayList<>();
-            for (RegionLocation known : overlapping(region.range())) {
-                if (known.region().epoch().version() > region.epoch().version()) {
+            for (RegionLocation known : overlapping(region.range(), Integer.MAX_VALUE)) {
+                RegionEpoch epoch = known.region().epoch();
+                if (epoch.isAfter(region.epoch())
+                        || (!replacesEqual && epoch.equals(region.epoch()))) {
                     return;
                 }
                 if (newLeader == null && known.region().id().equals(region.id())) {
@@ -78,13 +101,16 @@ public final class RouteCache {
         }
     }
 
-    private List<RegionLocation> overlapping(KeyRange range) {
+    /// The first known regions that meet a range, in key order.
+    List<RegionLocation> overlapping(KeyRange range, int limit) {
         List<RegionLocation> found = new ArrayList<>();
         Map.Entry<ByteSlice, RegionLocation> at = routes.floorEntry(range.start());
         if (at == null) {
             at = routes.ceilingEntry(range.start());
         }
-        while (at != null && (range.end() == null || at.getKey().compareTo(range.end()) < 0)) {
+        while (at != null
+                && found.size() < limit
+                && (range.end() == null || at.getKey().compareTo(range.end()) < 0)) {
             if (!at.getValue().region().range().intersect(range).isEmpty()) {
                 found.add(at.getValue());
             }

@@ -38,6 +38,22 @@ class RouteCacheTest {
     }
 
     @Test
+    void olderMembersAndReplicasWithoutKeysAreNotNews() {
+        RegionDescriptor moved =
+                new RegionDescriptor(
+                        new RegionId(2),
+                        new RegionEpoch(1, 2),
+                        KeyRange.ALL,
+                        List.of(new NodeId(7)));
+        cache.learn(moved, null);
+
+        cache.learn(region(2, 1, "", null), LEADER);
+        cache.learn(region(3, 0, "", ""), LEADER);
+
+        assertThat(at("a")).isEqualTo(new RegionLocation(moved, null));
+    }
+
+    @Test
     void severalOldRegionsGiveWayToOne() {
         cache.learn(region(2, 1, "a", "c"), null);
         cache.learn(region(3, 1, "c", "e"), null);

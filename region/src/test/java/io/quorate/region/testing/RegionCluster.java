@@ -7,6 +7,7 @@ import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
@@ -47,6 +48,7 @@ public final class RegionCluster implements AutoCloseable {
     private final TreeMap<NodeId, Node> nodes = new TreeMap<>();
     private final CountingOracle oracle = new CountingOracle();
     private boolean keepsMembers;
+    private NodeId directoryHost = NODES.getFirst();
 
     /// What runs on a machine.
     public record Node(
@@ -73,6 +75,15 @@ public final class RegionCluster implements AutoCloseable {
     public void add(NodeId node) {
         storages.put(node, new MemoryStorage());
         world.machine(node).start(this::boot);
+    }
+
+    /// All that were ever started.
+    public List<NodeId> machines() {
+        return List.copyOf(storages.keySet());
+    }
+
+    public void moveDirectory(NodeId host) {
+        directoryHost = host;
     }
 
     /// From the beginning regions see to it that they have a replica on each node.
@@ -136,19 +147,15 @@ public final class RegionCluster implements AutoCloseable {
 
     /// Runs until these stores hold the same regions and the same data.
     public void awaitSame(List<NodeId> ids) {
-        boolean same =
-                world.runUntil(
-                        () ->
-                                ids.stream().allMatch(nodes::containsKey)
-                                        && ids.stream()
-                                                        .map(id -> content(node(id)))
-                                                        .distinct()
-                                                        .count()
-                                                == 1,
-                        Duration.ofSeconds(60));
+        boolean same = world.runUntil(() -> isSame(ids), Duration.ofSeconds(60));
         if (!same) {
             throw new AssertionError("stores differ, halts " + world.halts());
         }
+    }
+
+    public boolean isSame(List<NodeId> ids) {
+        return ids.stream().allMatch(nodes::containsKey)
+                && ids.stream().map(id -> content(node(id))).distinct().count() == 1;
     }
 
     /// Whether a store has no region and no data.
@@ -231,7 +238,8 @@ public final class RegionCluster implements AutoCloseable {
         if (keepsMembers) {
             rafts.keepMembers(NODES, PlacementConfig.STANDARD.withMillis(200, 600_000));
         }
-        RegionRouter router = new RegionRouter(env, store, () -> NODES);
+        RegionRouter router =
+                store.manage(new RegionManagement(this::machines, () -> directoryHost));
         nodes.put(env.node(), new Node(env, rafts, engine, store, router));
     }
 

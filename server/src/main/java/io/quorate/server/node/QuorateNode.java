@@ -8,6 +8,7 @@ import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
@@ -78,7 +79,7 @@ public final class QuorateNode implements AutoCloseable {
         regions.bootstrap(founding.firstVoters());
         regions.start();
         raft.keepMembers(nodes, placement);
-        RegionRouter router = new RegionRouter(env, regions, () -> nodes);
+        RegionRouter router = regions.manage(new RegionManagement(() -> nodes, tso::leader));
         Transactions transactions =
                 new Transactions(
                         env,

@@ -111,8 +111,8 @@ public final class RegionCalls {
 
     /// The first region (backwards: the last) of a range, as far as known.
     public RegionDescriptor firstRegion(KeyRange range, boolean reverse) {
-        List<RegionDescriptor> regions = regionsOf(range);
-        return reverse ? regions.getLast() : regions.getFirst();
+        Check.that(!range.isEmpty(), "a range that is read has keys");
+        return reverse ? client.lastRegionOf(range) : client.regionOf(range.start());
     }
 
     /// Has every key settled: sends requests that may be repeated, region by region, until each is

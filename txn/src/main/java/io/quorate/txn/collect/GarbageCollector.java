@@ -9,6 +9,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,9 @@ import org.slf4j.LoggerFactory;
 /// Chooses safe points and has the regions forget what is older. Runs on every node and works where the
 /// oracle's group is led; two at a time do no harm.
 ///
-/// Where nothing was written, nothing is sent but a question to each region.
+/// Where nothing was written, nothing is sent but a question to each region. A region that does not answer is
+/// skipped. The others are then swept up to the last safe point below which it is known to have no lock: a lock
+/// needs the commit record of its primary key, which may be in any region.
 public final class GarbageCollector implements GarbageCollection {
     private static final Logger log = LoggerFactory.getLogger(GarbageCollector.class);
     private static final int LOCKS_PER_SCAN = 1_024;
@@ -45,10 +49,14 @@ public final class GarbageCollector implements GarbageCollection {
     private final TimestampOracle oracle;
     private final DetectorHost leader;
     private final RunningTransactions running;
-    private final List<NodeId> nodes;
+    private final Supplier<List<NodeId>> nodes;
     private final GarbageConfig config;
     private final Graveyard graveyard;
     private final Promise<Boolean> stopped = new Promise<>();
+
+    /// Below these no lock is left, and none can come. Owned by the collector's thread.
+    private final Watermarks lockFree = new Watermarks();
+
     private volatile Timestamp collected = Timestamp.ZERO;
     private Tasks.@Nullable Task task;
 
@@ -62,14 +70,17 @@ public final class GarbageCollector implements GarbageCollection {
 
     /// @param nodes all nodes that may run transactions
     public GarbageCollector(
-            Surroundings around, List<NodeId> nodes, GarbageConfig config, Graveyard graveyard) {
+            Surroundings around,
+            Supplier<List<NodeId>> nodes,
+            GarbageConfig config,
+            Graveyard graveyard) {
         this.env = around.calls().env();
         this.calls = around.calls();
         this.resolver = around.resolver();
         this.oracle = around.oracle();
         this.leader = around.leader();
         this.running = around.running();
-        this.nodes = List.copyOf(nodes);
+        this.nodes = nodes;
         this.config = config;
         this.graveyard = graveyard;
         env.metrics().gauge("quorate_txn_collected_millis", () -> collected.millis());
@@ -109,34 +120,112 @@ public final class GarbageCollector implements GarbageCollection {
         if (!safePoint.isAfter(collected)) {
             return;
         }
+        Round round = new Round();
+        List<Told> regions = round.visit(KeyRange.ALL, this::askAt);
         long garbage =
-                eachRegion(this::askAt).stream()
+                regions.stream()
                         .filter(region -> isWorthIt(region, safePoint))
                         .mapToLong(Told::garbage)
                         .sum();
-        if (garbage == 0 && graveyard.deadSince(safePoint).isEmpty()) {
+        if (garbage == 0 && deadSince(safePoint, round).isEmpty()) {
             return;
         }
-        eachRegion(at -> collectAt(at, safePoint, false));
-        if (!settleLocks(safePoint)) {
-            return;
+        round.visit(
+                KeyRange.ALL,
+                at -> {
+                    Told region = collectAt(at, safePoint, false);
+                    if (settleLocks(region.range(), safePoint)) {
+                        lockFree.raise(region.range(), safePoint);
+                    }
+                    return region;
+                });
+        Timestamp horizon = Timestamp.min(safePoint, lockFree.lowest());
+        if (horizon.isAfter(collected)) {
+            sweep(horizon, garbage, round);
         }
+    }
+
+    private void sweep(Timestamp horizon, long garbage, Round round) {
         // Only now is nobody left who might still make something of them.
-        List<KeyRange> dead = graveyard.deadSince(safePoint);
-        eachRegion(at -> {
-            Told region = askAt(at);
-            return isWorthIt(region, safePoint) || isIn(region, dead)
-                    ? collectAt(at, safePoint, true)
-                    : region;
-        });
-        dead.forEach(this::destroy);
-        graveyard.buried(dead);
-        collected = safePoint;
+        List<KeyRange> dead = deadSince(horizon, round);
+        round.visit(
+                KeyRange.ALL,
+                at -> {
+                    Told region = askAt(at);
+                    return isWorthIt(region, horizon) || isIn(region, dead)
+                            ? collectAt(at, horizon, true)
+                            : region;
+                });
+        List<KeyRange> destroyed = new ArrayList<>();
+        for (KeyRange range : dead) {
+            if (round.reached(range)) {
+                round.visit(
+                        range,
+                        at ->
+                                ask(
+                                        at,
+                                        header ->
+                                                new RegionRequest.Destroy(
+                                                        header, new KeyRange(at, range.end()))));
+            }
+            if (round.reached(range)) {
+                destroyed.add(range);
+            }
+        }
+        graveyard.buried(destroyed);
+        collected = horizon;
         log.info(
-                "garbage collected until={} versions={} ranges={}",
-                safePoint,
+                "garbage collected until={} versions={} ranges={} skipped_regions={}",
+                horizon,
                 garbage,
-                dead.size());
+                destroyed.size(),
+                round.skipped.size());
+    }
+
+    /// Dead ranges are found by reading all tables, which needs every region.
+    private List<KeyRange> deadSince(Timestamp safePoint, Round round) {
+        return round.skipped.isEmpty() ? graveyard.deadSince(safePoint) : List.of();
+    }
+
+    /// One collection. A region that fails is not asked again in it.
+    private final class Round {
+        private final List<KeyRange> skipped = new ArrayList<>();
+
+        /// Visits the regions of a range in key order; returns the answers of those that gave one.
+        List<Told> visit(KeyRange range, Function<ByteSlice, Told> visitor) {
+            List<Told> answers = new ArrayList<>();
+            ByteSlice at = range.start();
+            while (at != null && range.contains(at) && !stopped.isDone()) {
+                KeyRange failed = skippedAt(at);
+                if (failed != null) {
+                    at = failed.end();
+                    continue;
+                }
+                try {
+                    Told told = visitor.apply(at);
+                    answers.add(told);
+                    at = told.answer().end();
+                } catch (QuorateException unavailable) {
+                    RegionDescriptor region = calls.firstRegion(new KeyRange(at, null), false);
+                    log.warn(
+                            "garbage collection skips region={} why={}",
+                            region.id(),
+                            unavailable.message());
+                    skipped.add(new KeyRange(at, region.range().end()));
+                }
+            }
+            return answers;
+        }
+
+        /// Whether every visit so far covered all of a range.
+        boolean reached(KeyRange range) {
+            return !stopped.isDone()
+                    && skipped.stream().allMatch(each -> each.intersect(range).isEmpty());
+        }
+
+        private @Nullable KeyRange skippedAt(ByteSlice key) {
+            return skipped.stream().filter(each -> each.contains(key)).findFirst().orElse(null);
+        }
     }
 
     /// Older than all that may be asked for. A node that does not answer may run transactions up to the
@@ -144,7 +233,7 @@ public final class GarbageCollector implements GarbageCollection {
     private Timestamp safePoint() {
         Timestamp now = oracle.next();
         Timestamp oldest = before(now, config.keptMillis());
-        for (NodeId node : nodes) {
+        for (NodeId node : nodes.get()) {
             Timestamp theirs = running.oldestOn(node);
             if (theirs == null) {
                 theirs = before(now, KeepAlive.AGE_MILLIS_MAX);
@@ -176,18 +265,6 @@ public final class GarbageCollector implements GarbageCollection {
         return region.garbage() > 0 && since >= config.keptMillis() / 2;
     }
 
-    /// Visits the regions in the order of their keys; returns what they answered.
-    private static List<Told> eachRegion(Function<ByteSlice, Told> visit) {
-        List<Told> all = new ArrayList<>();
-        ByteSlice at = ByteSlice.EMPTY;
-        while (at != null) {
-            Told told = visit.apply(at);
-            all.add(told);
-            at = told.answer().end();
-        }
-        return all;
-    }
-
     /// Asks how much garbage there is, and changes nothing.
     private Told askAt(ByteSlice at) {
         return collectAt(at, Timestamp.ZERO, false);
@@ -195,15 +272,6 @@ public final class GarbageCollector implements GarbageCollection {
 
     private Told collectAt(ByteSlice at, Timestamp safePoint, boolean sweep) {
         return ask(at, header -> new RegionRequest.Collect(header, safePoint, sweep));
-    }
-
-    /// Deletes what is in a range, in all its regions.
-    private void destroy(KeyRange range) {
-        ByteSlice at = range.start();
-        while (at != null && !new KeyRange(at, range.end()).isEmpty()) {
-            KeyRange rest = new KeyRange(at, range.end());
-            at = ask(at, header -> new RegionRequest.Destroy(header, rest)).answer().end();
-        }
     }
 
     private Told ask(ByteSlice at, Function<RegionHeader, RegionRequest> request) {
@@ -220,13 +288,13 @@ public final class GarbageCollector implements GarbageCollection {
         return dead.stream().anyMatch(range -> !range.intersect(region.range()).isEmpty());
     }
 
-    /// Settles all locks of transactions that started before the safe point. False if some are left, as
+    /// Settles the locks in a range of transactions that started before the safe point. False if some are left, as
     /// those of a transaction on a node that could not be asked.
-    private boolean settleLocks(Timestamp safePoint) {
+    private boolean settleLocks(KeyRange within, Timestamp safePoint) {
         Timestamp last = new Timestamp(safePoint.value() - 1);
-        ByteSlice at = ByteSlice.EMPTY;
-        while (at != null) {
-            KeyRange rest = new KeyRange(at, null);
+        ByteSlice at = within.start();
+        while (at != null && within.contains(at)) {
+            KeyRange rest = new KeyRange(at, within.end());
             KeyRange range = calls.firstRegion(rest, false).range().intersect(rest);
             SendResult sent =
                     calls.send(

@@ -12,6 +12,7 @@ import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
@@ -207,7 +208,7 @@ public final class Cluster {
         regions.bootstrap(firstVoters);
         regions.start();
         raft.keepMembers(NODES, PLACEMENT);
-        RegionRouter router = new RegionRouter(env, regions, () -> NODES);
+        RegionRouter router = regions.manage(new RegionManagement(() -> NODES, tso::leader));
         Transactions transactions =
                 new Transactions(env, tso.oracle(), router, tso::leader, switches.transactions());
         transactions.collectGarbage(NODES, garbage, Graveyard.NONE);

@@ -1,0 +1,13 @@
+package io.quorate.region;
+
+import io.quorate.common.env.NodeId;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What a store needs of its cluster to manage regions.
+///
+/// @param nodes all nodes that may hold regions now, this one too
+/// @param directoryHost the node that keeps the region directory, as far as known here
+public record RegionManagement(
+        Supplier<List<NodeId>> nodes, Supplier<@Nullable NodeId> directoryHost) {}
