@@ -10,6 +10,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -19,11 +20,14 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RegionStatus;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
+import io.quorate.region.route.RegionSurvey;
 import io.quorate.region.route.Retries;
 import io.quorate.region.route.RouteCache;
+import io.quorate.region.split.PreSplitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -50,18 +54,36 @@ public final class RegionRouter implements RegionClient {
     private final @Nullable LocalRegions local;
     private final RouteCache cache = new RouteCache();
     private final RegionFinder finder;
+    private final @Nullable PreSplitter preSplitter;
 
     /// @param local the regions of this node; null where it has none
     /// @param nodes all nodes that may hold regions, this one too
     public RegionRouter(Env env, @Nullable LocalRegions local, Supplier<List<NodeId>> nodes) {
-        this(env, local, new RegionManagement(nodes, () -> null));
+        this(env, local, nodes, null);
     }
 
-    RegionRouter(Env env, @Nullable LocalRegions local, RegionManagement management) {
+    /// @param management null for a router that neither uses the directory nor splits
+    RegionRouter(
+            Env env,
+            @Nullable LocalRegions local,
+            Supplier<List<NodeId>> nodes,
+            @Nullable RegionManagement management) {
         this.env = env;
         this.local = local;
         finder =
-                new RegionFinder(env, local, management.nodes(), management.directoryHost(), cache);
+                new RegionFinder(
+                        env,
+                        local,
+                        nodes,
+                        management == null ? () -> null : management.directoryHost(),
+                        cache);
+        preSplitter =
+                management == null
+                        ? null
+                        : new PreSplitter(
+                                this,
+                                management.allocateIds(),
+                                management.split().regionBytesMax());
     }
 
     @Override
@@ -103,6 +125,18 @@ public final class RegionRouter implements RegionClient {
             from = location.region().range().end();
         }
         return locations;
+    }
+
+    @Override
+    public List<RegionStatus> describe(KeyRange range) {
+        return new RegionSurvey(env, finder, cache, this::find).describe(range);
+    }
+
+    @Override
+    public void prepareCommit(List<Mutation> mutations, long bytes) {
+        if (preSplitter != null) {
+            preSplitter.prepare(mutations, bytes);
+        }
     }
 
     private RegionLocation find(ByteSlice key) {

@@ -1,5 +1,6 @@
 package io.quorate.region;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
@@ -20,6 +21,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionService;
+import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.known.MemoCache;
@@ -33,6 +35,7 @@ import io.quorate.region.route.DirectoryReporter;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionDirectory;
 import io.quorate.region.route.RegionServices;
+import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.ArrayList;
@@ -161,15 +164,25 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
+        env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
     }
 
-    /// Starts this store's part in the region directory, and returns a router that uses it. Once, after [#start].
+    /// Starts automatic splits and this store's part in the region directory, and returns a router that uses both.
+    /// Once, after [#start].
     public RegionRouter manage(RegionManagement management) {
         RegionDirectory.serve(env);
         DirectoryReporter reporter =
                 new DirectoryReporter(env, () -> locate(KeyRange.ALL), management.directoryHost());
         managers.add(Periodic.start(env, "region-report", REPORT_NANOS, reporter::report)::stop);
-        return new RegionRouter(env, this, management);
+        Splitter splitter = new Splitter(env, this, replicas.values(), management);
+        managers.add(
+                Periodic.start(
+                                env,
+                                "region-split",
+                                management.split().roundNanos(),
+                                splitter::round)
+                        ::stop);
+        return new RegionRouter(env, this, management.nodes(), management);
     }
 
     @Override
@@ -211,6 +224,25 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             }
         }
         return found;
+    }
+
+    private List<RegionStatus> status(KeyRange range) {
+        RegionReplica replica = closed ? null : replicaOf(range.start());
+        if (replica == null) {
+            return List.of();
+        }
+        RegionDescriptor region = replica.descriptor();
+        if (!region.range().contains(range.start())) {
+            return List.of();
+        }
+        long bytes = RegionSize.estimate(engine, region.range().intersect(range));
+        return List.of(
+                new RegionStatus(region, replica.leader(), bytes, replica.load().perSecond()));
+    }
+
+    private @Nullable RegionReplica replicaOf(ByteSlice key) {
+        List<RegionId> owners = ranges.in(new KeyRange(key, key.successor()));
+        return owners.isEmpty() ? null : replicas.get(owners.getFirst());
     }
 
     /// Changes who has replicas of a region that is led from here; see

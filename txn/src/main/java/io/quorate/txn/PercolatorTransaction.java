@@ -560,6 +560,7 @@ final class PercolatorTransaction implements Transaction {
         CommitOutcome outcome;
         try {
             plan = plan(limit);
+            services.calls().prepareCommit(plan.mutations(), buffer.requestBytes());
             outcome = services.committer().commit(plan);
         } catch (QuorateException unsent) {
             rollback();

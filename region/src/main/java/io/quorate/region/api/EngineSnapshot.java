@@ -21,6 +21,18 @@ public interface EngineSnapshot extends AutoCloseable {
     /// nowhere until it is sought. Close it before the snapshot.
     Cursor cursor(StorageEngine.Family family, ByteSlice lower, @Nullable ByteSlice upper);
 
+    /// The bytes of the keys and values between two bounds. Stops counting once it has `limit`.
+    default long countBytes(
+            StorageEngine.Family family, ByteSlice lower, @Nullable ByteSlice upper, long limit) {
+        long bytes = 0;
+        try (Cursor cursor = cursor(family, lower, upper)) {
+            for (cursor.seekToFirst(); cursor.valid() && bytes < limit; cursor.next()) {
+                bytes += (long) cursor.key().length() + cursor.value().length();
+            }
+        }
+        return bytes;
+    }
+
     @Override
     void close();
 

@@ -34,6 +34,19 @@ public interface RegionClient {
         return regionsOf(range).stream().map(region -> new RegionLocation(region, null)).toList();
     }
 
+    /// The regions that cover a range, in key order, asked one by one.
+    default List<RegionStatus> describe(KeyRange range) {
+        return locationsOf(range).stream()
+                .map(each -> new RegionStatus(each.region(), each.leader(), null, 0))
+                .toList();
+    }
+
+    /// Announces a commit, so that regions can be split ahead of a bulk load. Failing to split is no error.
+    ///
+    /// @param mutations in key order
+    /// @param bytes about their size
+    default void prepareCommit(List<Mutation> mutations, long bytes) {}
+
     /// What came of a request after all retries.
     sealed interface SendResult {
         record Answered(RegionReply.Answer answer) implements SendResult {}

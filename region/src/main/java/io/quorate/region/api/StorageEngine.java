@@ -29,6 +29,13 @@ public interface StorageEngine extends Closeable {
     /// A consistent view of all families as of now. Close it.
     EngineSnapshot snapshot();
 
+    /// About how many bytes the keys and values from `lower` to `upper` have before compression.
+    default long estimateBytes(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        try (EngineSnapshot snapshot = snapshot()) {
+            return snapshot.countBytes(family, lower, upper, Long.MAX_VALUE);
+        }
+    }
+
     /// Makes everything written so far durable.
     void flush();
 

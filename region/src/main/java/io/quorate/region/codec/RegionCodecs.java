@@ -15,6 +15,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RegionStatus;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,12 @@ public final class RegionCodecs {
                     of(
                             (locations, out) -> putList(locations, out, RegionCodecs::putLocation),
                             in -> getList(in, RegionCodecs::getLocation)));
+
+    public static final Codec<List<RegionStatus>> STATUS_REPLY =
+            new VersionedCodec<>(
+                    of(
+                            (regions, out) -> putList(regions, out, RegionCodecs::putStatus),
+                            in -> getList(in, RegionCodecs::getStatus)));
 
     public static final Codec<Long> NUMBER =
             new VersionedCodec<>(of((value, out) -> out.putLong(value), ByteReader::getLong));
@@ -160,6 +167,21 @@ public final class RegionCodecs {
 
     static RegionLocation getLocation(ByteReader in) {
         return new RegionLocation(getDescriptor(in), getOptional(in, RegionCodecs::getNode));
+    }
+
+    private static void putStatus(RegionStatus status, ByteWriter out) {
+        putLocation(new RegionLocation(status.region(), status.leader()), out);
+        putOptional(status.bytes(), out, (bytes, target) -> target.putVarLong(bytes));
+        out.putVarLong(status.requestsPerSecond());
+    }
+
+    private static RegionStatus getStatus(ByteReader in) {
+        RegionLocation location = getLocation(in);
+        return new RegionStatus(
+                location.region(),
+                location.leader(),
+                getOptional(in, ByteReader::getVarLong),
+                in.getVarLong());
     }
 
     static void putLockKind(LockKind kind, ByteWriter out) {

@@ -51,6 +51,9 @@ public final class RocksEngine implements StorageEngine {
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
     private static final int REMOVED_LOCKS_MAX = 1_000;
 
+    /// RocksDB estimates by blocks; smaller ranges are counted.
+    private static final long COUNTED_BYTES_MAX = 256 << 10;
+
     /// As many readers as there may be at one time, or some more.
     private static final int IDLE_MAX = 8;
 
@@ -247,6 +250,27 @@ public final class RocksEngine implements StorageEngine {
     private void freeIdle() {
         for (RocksSnapshot old = takeIdle(); old != null; old = takeIdle()) {
             old.free();
+        }
+    }
+
+    @Override
+    public long estimateBytes(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        long counted;
+        try (EngineSnapshot snapshot = snapshot()) {
+            counted = snapshot.countBytes(family, lower, upper, COUNTED_BYTES_MAX);
+        }
+        ByteSlice end =
+                upper == null && counted >= COUNTED_BYTES_MAX ? behindLast(family, lower) : upper;
+        if (counted < COUNTED_BYTES_MAX || end == null) {
+            return counted;
+        }
+        enter();
+        try {
+            return Math.max(counted, RangeSizes.estimate(db, handle(family), lower, end));
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        } finally {
+            leave();
         }
     }
 

@@ -18,6 +18,7 @@ import io.quorate.region.known.KnownRows;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.replica.RegionRecords.Applied;
+import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class RegionMachine implements StateMachine {
     private final StoreRanges ranges;
     private final Lock installing;
     private final KnownRows known;
+    private final RegionSize size;
     private final Listener listener;
 
     /// Written by the applying thread only.
@@ -81,6 +83,7 @@ final class RegionMachine implements StateMachine {
         this.ranges = context.ranges();
         this.installing = context.installs().readLock();
         this.known = new KnownRows(context.memos(), context.rowCache());
+        this.size = new RegionSize(engine);
         this.descriptor = descriptor;
         this.listener = listener;
         applied =
@@ -112,6 +115,10 @@ final class RegionMachine implements StateMachine {
     /// What is remembered of the region's rows here.
     KnownRows known() {
         return known;
+    }
+
+    RegionSize size() {
+        return size;
     }
 
     Retention retention() {
@@ -236,6 +243,7 @@ final class RegionMachine implements StateMachine {
         engine.flush();
         descriptor = replacement;
         ranges.own(List.of(replacement));
+        size.invalidate();
         lastDivision = List.of();
         retention = label.retention();
         applied = reached;
@@ -262,6 +270,10 @@ final class RegionMachine implements StateMachine {
             known.forgetAll();
         }
         descriptor = batch.descriptor;
+        size.grew(batch.versionBytes);
+        if (batch.movesRows) {
+            size.invalidate();
+        }
         applied = batch.applied;
         members = batch.members;
         boolean news = !batch.retention.collected().equals(retention.collected());
@@ -304,6 +316,7 @@ final class RegionMachine implements StateMachine {
         private Applied applied = RegionMachine.this.applied;
         private @Nullable Membership members = RegionMachine.this.members;
         private long bytes;
+        private long versionBytes;
 
         /// Whether rows went otherwise than by `writes`.
         private boolean movesRows;
@@ -362,7 +375,11 @@ final class RegionMachine implements StateMachine {
             Timestamp newest = applied.newest();
             for (EngineBatch.Write one : write.writes().writes()) {
                 writes.add(one);
-                if (one.family() == Family.LOCK && one.value() == null) {
+                ByteSlice value = one.value();
+                if (value != null && one.family() != Family.LOCK) {
+                    versionBytes += (long) one.key().length() + value.length();
+                }
+                if (one.family() == Family.LOCK && value == null) {
                     removedLocks.add(one.key());
                 } else if (one.family() == Family.WRITE) {
                     records++;

@@ -28,6 +28,8 @@ import io.quorate.region.command.RollbackCommand;
 import io.quorate.region.command.TxnHeartbeatCommand;
 import io.quorate.region.command.WriteCommand;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.split.RegionLoad;
+import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -56,6 +58,7 @@ public final class RegionReplica {
     private final Leadership leadership = new Leadership();
     private final LockWaiters waiters = new LockWaiters();
     private final ReadGuard guard;
+    private final RegionLoad load = new RegionLoad();
     private volatile @Nullable Opened opened;
 
     /// What exists only together with the group.
@@ -105,6 +108,14 @@ public final class RegionReplica {
     public @Nullable NodeId leader() {
         Opened open = opened;
         return open == null ? null : open.group.status().leader();
+    }
+
+    public RegionSize size() {
+        return machine.size();
+    }
+
+    public RegionLoad load() {
+        return load;
     }
 
     /// Whether this replica leads.
@@ -160,6 +171,9 @@ public final class RegionReplica {
         Opened open = opened;
         if (open == null) {
             return new RegionError.ServerBusy("the region is being opened or closed");
+        }
+        if (isLeading()) {
+            load.count(request);
         }
         try {
             return answer(open, request, timeoutNanos);

@@ -75,6 +75,7 @@ final class Sweeper {
             env.tasks().sleepNanos(REST_SHARE * (env.clock().nanos() - began));
         }
         kept = Math.max(0, left);
+        machine.size().invalidate();
         EngineBatch record = new EngineBatch();
         RegionRecords.putSwept(record, machine.descriptor().id(), until);
         context.engine().write(record);

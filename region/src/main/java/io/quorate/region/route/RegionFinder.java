@@ -70,19 +70,24 @@ public final class RegionFinder {
                         "repair-route",
                         () -> {
                             try {
-                                search(
-                                        key,
-                                        Long.MAX_VALUE,
-                                        stale.replicas(),
-                                        () -> {
-                                            RegionLocation now = cache.find(key);
-                                            return now == null || !now.region().equals(stale);
-                                        });
+                                refresh(key, stale);
                                 env.tasks().sleepNanos(REPAIR_PAUSE_NANOS);
                             } finally {
                                 repairing.remove(stale.id());
                             }
                         });
+    }
+
+    /// As [#repair], on the caller's thread.
+    void refresh(ByteSlice key, RegionDescriptor stale) {
+        search(
+                key,
+                Long.MAX_VALUE,
+                stale.replicas(),
+                () -> {
+                    RegionLocation now = cache.find(key);
+                    return now == null || !now.region().equals(stale);
+                });
     }
 
     /// @param skipped stores that are not worth asking

@@ -5,6 +5,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RegionStatus;
 import io.quorate.region.codec.RegionCodecs;
 import java.util.List;
 
@@ -25,6 +26,10 @@ public final class RegionServices {
     /// Regions that the caller leads. Answered by a number that changes when the directory restarts.
     public static final Service<List<RegionLocation>, Long> REPORT =
             new Service<>("region-report", RegionCodecs.LOCATE_REPLY, RegionCodecs.NUMBER);
+
+    /// The asked store's replica of the first key of a range, with the size of its part of the range; empty if it has none.
+    public static final Service<KeyRange, List<RegionStatus>> STATUS =
+            new Service<>("region-status", RegionCodecs.LOCATE_REQUEST, RegionCodecs.STATUS_REPLY);
 
     private RegionServices() {}
 }

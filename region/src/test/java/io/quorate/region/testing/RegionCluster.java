@@ -11,6 +11,7 @@ import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.SplitConfig;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionFaults;
@@ -48,6 +49,8 @@ public final class RegionCluster implements AutoCloseable {
     private final TreeMap<NodeId, Node> nodes = new TreeMap<>();
     private final CountingOracle oracle = new CountingOracle();
     private boolean keepsMembers;
+    private SplitConfig split = SplitConfig.STANDARD;
+    private long nextId = 16_384;
     private NodeId directoryHost = NODES.getFirst();
 
     /// What runs on a machine.
@@ -84,6 +87,17 @@ public final class RegionCluster implements AutoCloseable {
 
     public void moveDirectory(NodeId host) {
         directoryHost = host;
+    }
+
+    /// For the stores that start from now on.
+    public RegionCluster splitting(SplitConfig config) {
+        split = config;
+        return this;
+    }
+
+    private long allocateIds(int count) {
+        nextId += count;
+        return nextId - count;
     }
 
     /// From the beginning regions see to it that they have a replica on each node.
@@ -239,7 +253,9 @@ public final class RegionCluster implements AutoCloseable {
             rafts.keepMembers(NODES, PlacementConfig.STANDARD.withMillis(200, 600_000));
         }
         RegionRouter router =
-                store.manage(new RegionManagement(this::machines, () -> directoryHost));
+                store.manage(
+                        new RegionManagement(
+                                this::machines, () -> directoryHost, this::allocateIds, split));
         nodes.put(env.node(), new Node(env, rafts, engine, store, router));
     }
 

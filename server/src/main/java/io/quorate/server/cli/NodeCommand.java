@@ -8,6 +8,7 @@ import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
+import io.quorate.server.node.StorageConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ final class NodeCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
+    @Mixin private StorageOptions storage = new StorageOptions();
 
     @Option(names = "--id", paramLabel = "N", required = true, description = "its number")
     private int id;
@@ -101,6 +103,7 @@ final class NodeCommand implements Callable<Integer> {
         long clusterId = Addresses.clusterId(cluster);
         NodeFaults faults = faults();
         int connectionsMax = connections.connectionsMax();
+        StorageConfig storageConfig = storage.config(StorageConfig.STANDARD);
         InetSocketAddress given = Addresses.parse(listen);
         InetSocketAddress peerAddress =
                 Addresses.bindable("--listen", given.getHostString(), given.getPort());
@@ -126,7 +129,8 @@ final class NodeCommand implements Callable<Integer> {
                         List.copyOf(all.keySet()),
                         faults,
                         SharedHeap.of(1),
-                        connectionsMax);
+                        connectionsMax,
+                        storageConfig);
         node.listen(pgAddress);
         InetAddress host = pgAddress.getAddress();
         Running.awaitAnswer(

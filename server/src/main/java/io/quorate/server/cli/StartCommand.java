@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.StorageConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,7 @@ final class StartCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
+    @Mixin private StorageOptions storage = new StorageOptions();
 
     @Option(
             names = "--data",
@@ -67,7 +69,8 @@ final class StartCommand implements Callable<Integer> {
                         Addresses.clusterId("local"),
                         NodeFaults.NONE,
                         new Running(),
-                        connections.connectionsMax());
+                        connections.connectionsMax(),
+                        storage.config(StorageConfig.SHARED_PROCESS));
         Integer wanted = pgPort;
         List<Integer> ports;
         try {

@@ -45,9 +45,28 @@ public final class LocalCluster implements AutoCloseable {
             NodeFaults faults,
             Halt onHalt,
             int connectionsMax) {
+        return start(
+                count,
+                directory,
+                clusterId,
+                faults,
+                onHalt,
+                connectionsMax,
+                StorageConfig.SHARED_PROCESS);
+    }
+
+    /// @param storage of each node
+    public static LocalCluster start(
+            int count,
+            Path directory,
+            long clusterId,
+            NodeFaults faults,
+            Halt onHalt,
+            int connectionsMax,
+            StorageConfig storage) {
         LocalCluster cluster = new LocalCluster();
         try {
-            cluster.open(count, directory, clusterId, faults, onHalt, connectionsMax);
+            cluster.open(count, directory, clusterId, faults, onHalt, connectionsMax, storage);
         } catch (RuntimeException | Error e) {
             cluster.close();
             throw e;
@@ -63,7 +82,8 @@ public final class LocalCluster implements AutoCloseable {
             long clusterId,
             NodeFaults faults,
             Halt onHalt,
-            int connectionsMax) {
+            int connectionsMax,
+            StorageConfig storage) {
         List<NodeId> ids = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
             ids.add(new NodeId(number));
@@ -84,8 +104,8 @@ public final class LocalCluster implements AutoCloseable {
                                 hub.leave(node);
                                 onHalt.halt(node, reason, cause);
                             });
-            opening.submit(
-                    () -> new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax));
+            opening.submit(() ->
+                    new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax, storage));
         }
         threads.shutdown();
         for (int opened = 0; opened < count; opened++) {

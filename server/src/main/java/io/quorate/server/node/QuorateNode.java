@@ -58,6 +58,18 @@ public final class QuorateNode implements AutoCloseable {
             NodeFaults faults,
             SharedHeap heap,
             int connectionsMax) {
+        this(machine, clusterId, nodes, faults, heap, connectionsMax, StorageConfig.STANDARD);
+    }
+
+    /// A node with other than the standard storage settings.
+    public QuorateNode(
+            Env machine,
+            long clusterId,
+            List<NodeId> nodes,
+            NodeFaults faults,
+            SharedHeap heap,
+            int connectionsMax,
+            StorageConfig storage) {
         ClientLimits limits = new ClientLimits(heap.budget(), connectionsMax);
         PlacementConfig placement = PlacementConfig.STANDARD;
         Founding founding = Founding.await(machine, nodes, placement.replicas());
@@ -79,7 +91,13 @@ public final class QuorateNode implements AutoCloseable {
         regions.bootstrap(founding.firstVoters());
         regions.start();
         raft.keepMembers(nodes, placement);
-        RegionRouter router = regions.manage(new RegionManagement(() -> nodes, tso::leader));
+        RegionRouter router =
+                regions.manage(
+                        new RegionManagement(
+                                () -> nodes,
+                                tso::leader,
+                                tso.meta()::allocateIds,
+                                storage.split()));
         Transactions transactions =
                 new Transactions(
                         env,

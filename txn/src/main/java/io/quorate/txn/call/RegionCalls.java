@@ -8,6 +8,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
@@ -54,6 +55,11 @@ public final class RegionCalls {
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
         Check.that(timeoutNanos > 0, "a request gets some time");
         return client.send(key, timeoutNanos, request);
+    }
+
+    /// See [RegionClient#prepareCommit].
+    public void prepareCommit(List<Mutation> mutations, long bytes) {
+        client.prepareCommit(mutations, bytes);
     }
 
     /// An answer as the type that its request promises.

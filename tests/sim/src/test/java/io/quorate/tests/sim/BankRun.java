@@ -43,7 +43,14 @@ final class BankRun implements AutoCloseable {
     private boolean open;
 
     /// What came of a run.
-    record Outcome(long traceHash, long steps, int committed, int audits, int faults, long swept) {}
+    record Outcome(
+            long traceHash,
+            long steps,
+            int committed,
+            int audits,
+            int faults,
+            long swept,
+            long splits) {}
 
     /// Prints what came of the runs of the given seeds, for another JVM to be compared with.
     public static void main(String[] seeds) {
@@ -77,7 +84,7 @@ final class BankRun implements AutoCloseable {
         plan = given == null ? FaultPlan.drawn(random, FAULTS_LAST) : given;
         workers = new Workers(world, plan);
         thinkNanosMax = random.between(30_000_000, 300_000_000);
-        cluster = new Cluster(world, switches, this::startWorkers);
+        cluster = new Cluster(world, switches, Cluster.drawSplits(world), this::startWorkers);
     }
 
     /// Runs and judges: throws an AssertionError if a promise was broken.
@@ -98,7 +105,8 @@ final class BankRun implements AutoCloseable {
                 book.committed(),
                 book.audits(),
                 faults,
-                cluster.swept());
+                cluster.swept(),
+                cluster.automaticSplits());
     }
 
     @Override

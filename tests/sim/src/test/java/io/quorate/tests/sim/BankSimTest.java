@@ -21,8 +21,14 @@ class BankSimTest {
     @Test
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
+        LongAdder splits = new LongAdder();
         new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 50)
-                .run(seed -> swept.add(BankRun.run(seed, Switches.NONE).swept()));
+                .run(seed -> {
+                    BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
+                    swept.add(outcome.swept());
+                    splits.add(outcome.splits());
+                });
+        assertThat(splits.sum()).as("automatic splits").isPositive();
         assertThat(swept.sum()).as("old versions deleted meanwhile").isGreaterThan(1_000);
     }
 

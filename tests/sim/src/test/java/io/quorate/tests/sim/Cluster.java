@@ -16,6 +16,7 @@ import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.SplitConfig;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.testing.MemoryEngine;
@@ -55,6 +56,7 @@ public final class Cluster {
 
     private final Switches switches;
     private final GarbageConfig garbage;
+    private final SplitConfig split;
     private final RegionStoreOptions regionOptions;
     private final Consumer<Node> clients;
     private final Map<NodeId, MemoryStorage> storages = new TreeMap<>();
@@ -92,6 +94,19 @@ public final class Cluster {
     /// Starts the nodes. `clients` is called in each life of each, once the node is open, and starts
     /// what uses it there.
     Cluster(SimWorld world, Switches switches, Consumer<Node> clients) {
+        this(world, switches, SplitConfig.STANDARD, clients);
+    }
+
+    /// Limits that make regions split all the time, for one seed in three; else the standard ones.
+    static SplitConfig drawSplits(SimWorld world) {
+        SimRandom random = world.random("splits");
+        return random.nextInt(3) == 0
+                ? new SplitConfig(random.between(1_000, 4_000), random.nextInt(20), 100_000_000L)
+                : SplitConfig.STANDARD;
+    }
+
+    Cluster(SimWorld world, Switches switches, SplitConfig split, Consumer<Node> clients) {
+        this.split = split;
         SimRandom random = world.random("cluster");
         this.switches = switches;
         this.clients = clients;
@@ -152,6 +167,15 @@ public final class Cluster {
                 .sum();
     }
 
+    /// How many splits by size or load the nodes made in their present lives.
+    long automaticSplits() {
+        return nodes.values().stream()
+                .mapToLong(node ->
+                        metric(node, "quorate_region_size_splits_total")
+                                + metric(node, "quorate_region_load_splits_total"))
+                .sum();
+    }
+
     private static long votes(Node node) {
         return metric(node, "quorate_raftstore_voting_replicas_count");
     }
@@ -208,7 +232,10 @@ public final class Cluster {
         regions.bootstrap(firstVoters);
         regions.start();
         raft.keepMembers(NODES, PLACEMENT);
-        RegionRouter router = regions.manage(new RegionManagement(() -> NODES, tso::leader));
+        RegionRouter router =
+                regions.manage(
+                        new RegionManagement(
+                                () -> NODES, tso::leader, tso.meta()::allocateIds, split));
         Transactions transactions =
                 new Transactions(env, tso.oracle(), router, tso::leader, switches.transactions());
         transactions.collectGarbage(NODES, garbage, Graveyard.NONE);

@@ -53,7 +53,9 @@ final class SqlRun implements AutoCloseable {
         SimRandom random = world.random("run");
         workers = new Workers(world, FaultPlan.drawn(random, FAULTS_LAST));
         thinkNanosMax = random.between(30_000_000, 300_000_000);
-        cluster = new Cluster(world, Cluster.Switches.NONE, this::startEngine);
+        cluster =
+                new Cluster(
+                        world, Cluster.Switches.NONE, Cluster.drawSplits(world), this::startEngine);
     }
 
     /// Runs and judges: throws an AssertionError if a promise was broken.

@@ -1,0 +1,150 @@
+package io.quorate.region.split;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionRequest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the requests that a leader gets, and samples their keys while there are too many.
+///
+/// A split helps only if it divides the load and goes on doing so. So there is none for a single hot key or a moving
+/// hot spot, nor where it would turn many one-phase commits into two-phase ones.
+public final class RegionLoad {
+    private static final int HOT_ROUNDS = 10;
+    private static final int SAMPLES_PER_ROUND = 64;
+
+    /// Each side must get one in so many requests.
+    private static final int SIDE_SHARE = 4;
+
+    /// At most one in so many commits may have keys on both sides.
+    private static final int CROSSING_SHARE = 10;
+
+    private final LongAdder requests = new LongAdder();
+    private volatile @Nullable BlockingQueue<Span> sampling;
+    private volatile long perSecond;
+
+    /// Owned by the thread that calls [#endRound], as `counted`.
+    private final List<List<Span>> hotRounds = new ArrayList<>(0);
+
+    private long counted;
+
+    /// The first and last key of a request.
+    private record Span(ByteSlice first, ByteSlice last, boolean commits) {
+        boolean isBelow(ByteSlice key) {
+            return last.compareTo(key) < 0;
+        }
+
+        boolean isFrom(ByteSlice key) {
+            return first.compareTo(key) >= 0;
+        }
+    }
+
+    public void count(RegionRequest request) {
+        requests.increment();
+        BlockingQueue<Span> samples = sampling;
+        if (samples != null && samples.remainingCapacity() > 0) {
+            Span span = spanOf(request);
+            if (span != null) {
+                samples.offer(span);
+            }
+        }
+    }
+
+    public long perSecond() {
+        return perSecond;
+    }
+
+    /// Returns a key to split at, or null.
+    ///
+    /// @param nanos since the last call
+    /// @param perSecondMax 0 for no limit
+    public @Nullable ByteSlice endRound(long nanos, long perSecondMax) {
+        long total = requests.sum();
+        perSecond = (long) ((total - counted) * 1e9 / Math.max(1, nanos));
+        counted = total;
+        if (perSecondMax == 0 || perSecond <= perSecondMax) {
+            sampling = null;
+            hotRounds.clear();
+            return null;
+        }
+        BlockingQueue<Span> samples = sampling;
+        sampling = new LinkedBlockingQueue<>(SAMPLES_PER_ROUND);
+        if (samples != null) {
+            hotRounds.add(List.copyOf(samples));
+        }
+        if (hotRounds.size() < HOT_ROUNDS) {
+            return null;
+        }
+        ByteSlice key = bestKey();
+        hotRounds.clear();
+        return key;
+    }
+
+    private @Nullable ByteSlice bestKey() {
+        List<Span> all = hotRounds.stream().flatMap(List::stream).toList();
+        ByteSlice best = null;
+        int bestSide = 0;
+        for (Span candidate : all) {
+            ByteSlice key = candidate.first();
+            int side = smallerSide(all, key);
+            if (side > bestSide
+                    && divides(all, key)
+                    && divides(hotRounds.getFirst(), key)
+                    && divides(hotRounds.getLast(), key)
+                    && keepsCommitsWhole(all, key)) {
+                best = key;
+                bestSide = side;
+            }
+        }
+        return best;
+    }
+
+    private static boolean divides(List<Span> spans, ByteSlice key) {
+        return smallerSide(spans, key) * SIDE_SHARE >= spans.size();
+    }
+
+    private static int smallerSide(List<Span> spans, ByteSlice key) {
+        int below = 0;
+        int from = 0;
+        for (Span span : spans) {
+            below += span.isBelow(key) ? 1 : 0;
+            from += span.isFrom(key) ? 1 : 0;
+        }
+        return Math.min(below, from);
+    }
+
+    private static boolean keepsCommitsWhole(List<Span> spans, ByteSlice key) {
+        List<Span> commits = spans.stream().filter(Span::commits).toList();
+        long crossing =
+                commits.stream().filter(span -> !span.isBelow(key) && !span.isFrom(key)).count();
+        return crossing * CROSSING_SHARE <= commits.size();
+    }
+
+    /// A scan counts where it starts: its range does not say how far it gets.
+    private static @Nullable Span spanOf(RegionRequest request) {
+        return switch (request) {
+            case RegionRequest.Get get -> spanOf(get.keys(), false);
+            case RegionRequest.PessimisticLock lock -> spanOf(lock.keys(), false);
+            case RegionRequest.Prewrite prewrite ->
+                    spanOf(prewrite.mutations().stream().map(Mutation::key).toList(), true);
+            case RegionRequest.Scan scan -> spanOf(List.of(scan.range().start()), false);
+            case RegionRequest.ScanEach scan ->
+                    spanOf(scan.ranges().stream().map(KeyRange::start).toList(), false);
+            case RegionRequest.RunProgram run -> spanOf(List.of(run.range().start()), false);
+            default -> null;
+        };
+    }
+
+    private static @Nullable Span spanOf(List<ByteSlice> keys, boolean commits) {
+        return keys.isEmpty()
+                ? null
+                : new Span(Collections.min(keys), Collections.max(keys), commits);
+    }
+}

@@ -1,0 +1,124 @@
+package io.quorate.region.split;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.mvcc.VersionKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The size of one replica: the bytes of its versions' keys and values. It is the engine's estimate, or the result of
+/// the last scan, plus what was written since. Nothing of it is stored.
+public final class RegionSize {
+    /// One scan ends after so many split keys; the rest is the next region's business.
+    private static final int KEYS_MAX = 16;
+
+    private final StorageEngine engine;
+    private final AtomicLong written = new AtomicLong();
+    private final AtomicLong removals = new AtomicLong();
+
+    /// Owned by the thread that calls [#splitKeys].
+    private @Nullable Measure measure;
+
+    /// @param removals the counter before measuring, as `written`
+    private record Measure(long bytes, boolean scanned, long removals, long written) {}
+
+    public RegionSize(StorageEngine engine) {
+        this.engine = engine;
+    }
+
+    /// The engine's estimate for any range.
+    public static long estimate(StorageEngine engine, KeyRange range) {
+        return engine.estimateBytes(Family.WRITE, lower(range), upper(range))
+                + engine.estimateBytes(Family.DEFAULT, lower(range), upper(range));
+    }
+
+    public void grew(long bytes) {
+        written.addAndGet(bytes);
+    }
+
+    /// Data left the region or was replaced.
+    public void invalidate() {
+        removals.incrementAndGet();
+    }
+
+    /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger. Scans the region when
+    /// it seems so, and after a scan in vain not before a quarter of `bytesMax` was written.
+    public List<ByteSlice> splitKeys(Supplier<KeyRange> region, long bytesMax) {
+        long removalsNow = removals.get();
+        long writtenNow = written.get();
+        KeyRange range = region.get();
+        Measure known = measure;
+        if (known == null || known.removals() != removalsNow) {
+            known = new Measure(estimate(engine, range), false, removalsNow, writtenNow);
+            measure = known;
+        }
+        long grown = writtenNow - known.written();
+        if (known.bytes() + grown <= bytesMax || (known.scanned() && grown < bytesMax / 4)) {
+            return List.of();
+        }
+        List<ByteSlice> keys = new ArrayList<>();
+        long bytes = scan(range, bytesMax / 2, keys);
+        if (bytes > bytesMax && !keys.isEmpty()) {
+            return keys;
+        }
+        measure = new Measure(bytes, true, removalsNow, writtenNow);
+        return List.of();
+    }
+
+    /// Adds a key after each `partBytes`, never among the versions of one key. Returns the bytes seen.
+    private long scan(KeyRange range, long partBytes, List<ByteSlice> keys) {
+        long total = 0;
+        long part = 0;
+        ByteSlice previous = ByteSlice.EMPTY;
+        try (EngineSnapshot snapshot = engine.snapshot();
+                Cursor records = snapshot.cursor(Family.WRITE, lower(range), upper(range));
+                Cursor values = snapshot.cursor(Family.DEFAULT, lower(range), upper(range))) {
+            records.seekToFirst();
+            values.seekToFirst();
+            while (records.valid() || values.valid()) {
+                Cursor next =
+                        !values.valid()
+                                        || (records.valid()
+                                                && records.key().compareTo(values.key()) < 0)
+                                ? records
+                                : values;
+                ByteSlice key = next.key();
+                if (part >= partBytes
+                        && !VersionKey.userKey(key).equals(VersionKey.userKey(previous))) {
+                    keys.add(VersionKey.userKey(key));
+                    part = 0;
+                    if (keys.size() == KEYS_MAX) {
+                        return total;
+                    }
+                }
+                long bytes = (long) key.length() + next.value().length();
+                part += bytes;
+                total += bytes;
+                previous = key;
+                next.next();
+                Cancellation.step();
+            }
+        }
+        if (part < partBytes / 2 && keys.size() > 1) {
+            keys.removeLast();
+        }
+        return total;
+    }
+
+    private static ByteSlice lower(KeyRange range) {
+        return VersionKey.prefix(range.start());
+    }
+
+    private static @Nullable ByteSlice upper(KeyRange range) {
+        ByteSlice end = range.end();
+        return end == null ? null : VersionKey.prefix(end);
+    }
+}

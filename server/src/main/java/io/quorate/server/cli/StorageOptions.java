@@ -1,0 +1,58 @@
+package io.quorate.server.cli;
+
+import io.quorate.region.SplitConfig;
+import io.quorate.server.node.StorageConfig;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Options of the commands that store regions.
+final class StorageOptions {
+    private static final Pattern SIZE =
+            Pattern.compile("(\\d{1,9}) ?([kmg])i?b", Pattern.CASE_INSENSITIVE);
+    private static final long REGION_BYTES_MIN = 4 << 10;
+
+    @Option(
+            names = "--region-size",
+            paramLabel = "SIZE",
+            description = "a larger region splits, such as 256MB (default: 96MB)")
+    private @Nullable String regionSize;
+
+    @Option(
+            names = "--region-split-qps",
+            paramLabel = "N",
+            description =
+                    "a region that gets more requests per second splits; 0 for never"
+                            + " (default: 3000 for node, 0 for start)")
+    private @Nullable Long splitRequests;
+
+    /// @param defaults for the options that were not given
+    StorageConfig config(StorageConfig defaults) {
+        SplitConfig split = defaults.split();
+        long requests = splitRequests == null ? split.requestsPerSecondMax() : splitRequests;
+        if (requests < 0) {
+            throw new IllegalStateException("--region-split-qps is 0 or more, not " + requests);
+        }
+        long regionBytes =
+                regionSize == null
+                        ? split.regionBytesMax()
+                        : bytes("--region-size", regionSize, REGION_BYTES_MIN, "4kB");
+        return new StorageConfig(new SplitConfig(regionBytes, requests, split.roundNanos()));
+    }
+
+    private static long bytes(String option, String text, long min, String minText) {
+        Matcher size = SIZE.matcher(text);
+        if (size.matches()) {
+            int unit = "kmg".indexOf(size.group(2).toLowerCase(Locale.ROOT));
+            long bytes = Long.parseLong(size.group(1)) << (10 * (unit + 1));
+            if (bytes >= min) {
+                return bytes;
+            }
+        }
+        throw new IllegalStateException(
+                "%s is a whole number of kB, MB or GB, at least %s, not %s"
+                        .formatted(option, minText, text));
+    }
+}
