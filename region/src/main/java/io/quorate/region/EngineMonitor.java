@@ -15,19 +15,22 @@ import org.slf4j.LoggerFactory;
 /// engine that has failed halts the node, so that intact replicas take over.
 final class EngineMonitor {
     private static final Logger log = LoggerFactory.getLogger(EngineMonitor.class);
-    private static final long INTERVAL_NANOS = 1_000_000_000L;
+    private static final long INTERVAL_NANOS = 250_000_000L;
 
     private final Env env;
     private final StorageEngine engine;
     private final LongAdder stalls;
     private final Promise<Boolean> stopped = new Promise<>();
     private volatile Health health = Health.OK;
+    private volatile double backlog;
     private Tasks.@Nullable Task task;
 
     EngineMonitor(Env env, StorageEngine engine) {
         this.env = env;
         this.engine = engine;
         stalls = env.metrics().counter("quorate_region_write_stalls_total");
+        env.metrics()
+                .gauge("quorate_region_write_backlog_percent", () -> Math.round(100 * backlog));
     }
 
     /// On its own thread, because the flush loop blocks during a stall.
@@ -40,6 +43,11 @@ final class EngineMonitor {
         if (task != null) {
             task.join();
         }
+    }
+
+    /// See [StorageEngine#backlog].
+    double backlog() {
+        return backlog;
     }
 
     /// Why new data is refused; null if it is not.
@@ -63,6 +71,7 @@ final class EngineMonitor {
 
     private void poll() {
         Health now = engine.health();
+        backlog = engine.backlog();
         if (now != health) {
             log.warn("storage engine health node={} was={} now={}", env.node(), health, now);
             if (now != Health.OK) {

@@ -67,6 +67,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
     private final EngineMonitor monitor;
+    private final WriteThrottle throttle;
     private final StoreRanges ranges;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
             new ConcurrentSkipListMap<>();
@@ -105,6 +106,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.options = options;
         ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
         monitor = new EngineMonitor(env, engine);
+        throttle = new WriteThrottle(env, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
         MemoCache memos = new MemoCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
@@ -167,13 +169,21 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
     }
 
-    /// Starts automatic splits and this store's part in the region directory, and returns a router that uses both.
+    /// Starts the store's cluster-wide work, such as splits and reports to the directory, and returns its router.
     /// Once, after [#start].
     public RegionRouter manage(RegionManagement management) {
         RegionDirectory.serve(env);
         DirectoryReporter reporter =
                 new DirectoryReporter(env, () -> locate(KeyRange.ALL), management.directoryHost());
         managers.add(Periodic.start(env, "region-report", REPORT_NANOS, reporter::report)::stop);
+        throttle.listen();
+        managers.add(
+                Periodic.start(
+                                env,
+                                "region-backlog",
+                                WriteThrottle.ANNOUNCE_NANOS,
+                                () -> throttle.announce(management.nodes()))
+                        ::stop);
         Splitter splitter = new Splitter(env, this, replicas.values(), management);
         managers.add(
                 Periodic.start(
@@ -199,9 +209,14 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (replica == null) {
             return new RegionError.RegionNotFound(request.header().region());
         }
-        RegionError refusal = monitor.refusal();
-        if (refusal != null && request instanceof RegionRequest.Prewrite && replica.isLeading()) {
-            return refusal;
+        if (request instanceof RegionRequest.Prewrite prewrite && replica.isLeading()) {
+            RegionError refusal = monitor.refusal();
+            if (refusal != null) {
+                return refusal;
+            }
+            if (!throttle.admit(prewrite, replica.descriptor().replicas())) {
+                return new RegionError.ServerBusy("writes are slowed down for compaction");
+            }
         }
         try {
             return replica.handle(request, Math.min(timeoutNanos, options.requestTimeoutNanos()));

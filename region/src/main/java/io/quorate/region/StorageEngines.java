@@ -1,6 +1,7 @@
 package io.quorate.region;
 
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.engine.EngineDirectory;
 import io.quorate.region.engine.RocksEngine;
 import java.nio.file.Path;
 
@@ -11,8 +12,20 @@ public final class StorageEngines {
     /// The engine of production, on a directory of its own. Throws
     /// [io.quorate.common.error.QuorateException] if the data is of a newer format or in use.
     ///
-    /// @param cacheBytes memory for what was read, besides up to 256 MiB for what is not flushed
+    /// @param cacheBytes memory for what was read; 256 MiB are added for what is not flushed
     public static StorageEngine rocks(Path directory, long cacheBytes) {
-        return RocksEngine.open(directory, cacheBytes);
+        return rocksWithin(directory, cacheBytes + (256L << 20));
+    }
+
+    /// As [#rocks], with one budget for the block cache and the memtables.
+    public static StorageEngine rocksWithin(Path directory, long memoryBytes) {
+        return RocksEngine.open(directory, memoryBytes);
+    }
+
+    /// Before opening, on a node with peers: moves data aside in which an earlier run found corruption. True if that
+    /// happened at this start or an earlier one. The store then must not [bootstrap][RegionStore#bootstrap]: it
+    /// joins its regions as a new replica.
+    public static boolean setAsideIfCorrupt(Path directory) {
+        return new EngineDirectory(directory).setAsideIfCorrupt();
     }
 }

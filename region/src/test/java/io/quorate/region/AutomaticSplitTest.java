@@ -197,7 +197,9 @@ class AutomaticSplitTest {
                 LockKind.PUT,
                 key(number),
                 ByteSlice.wrap(new byte[bytes]),
-                false, false, cluster.oracle().next());
+                false,
+                false,
+                cluster.oracle().next());
     }
 
     private static ByteSlice key(int number) {

@@ -23,6 +23,11 @@ public interface StorageEngine extends Closeable {
     /// flush, together with what else was written.
     void deleteRange(Family family, ByteSlice lower, @Nullable ByteSlice upper);
 
+    /// Begins to load a snapshot. Close it.
+    default BulkLoad bulkLoad() {
+        return new BatchedLoad(this);
+    }
+
     /// The newest value.
     @Nullable ByteSlice get(Family family, ByteSlice key);
 
@@ -51,9 +56,14 @@ public interface StorageEngine extends Closeable {
         return Health.OK;
     }
 
+    /// How far flushes and compactions are behind: 0 when they keep up, 1 when no more should be written.
+    default double backlog() {
+        return 0;
+    }
+
     enum Health {
         OK,
-        /// Writes block until flushes and compactions catch up.
+        /// Flushes and compactions must catch up before more is written.
         STALLED,
         /// Writes block until the disk has room, and fail if that takes a minute.
         DISK_FULL

@@ -17,18 +17,77 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The directory an engine lives in, and the file in it that says which format its records have.
-final class EngineDirectory {
+public final class EngineDirectory {
     /// Grows when an older release could no longer read the records.
     static final int FORMAT = 1;
 
     private static final Logger log = LoggerFactory.getLogger(EngineDirectory.class);
     private static final String FORMAT_FILE = "QUORATE-FORMAT";
+    private static final String CORRUPT_FILE = "QUORATE-CORRUPT";
+    private static final String INGEST_DIRECTORY = "ingest";
     private static final String LIBRARY_FILES = "librocksdbjni*";
 
     private final Path directory;
 
-    EngineDirectory(Path directory) {
+    public EngineDirectory(Path directory) {
         this.directory = directory;
+    }
+
+    Path path() {
+        return directory;
+    }
+
+    /// For an SST that is about to be ingested.
+    Path ingestFile(long number) {
+        return directory.resolve(INGEST_DIRECTORY).resolve(number + ".sst");
+    }
+
+    /// Notes for the next start that the data is corrupt.
+    void markCorrupt(String why) {
+        try {
+            Files.writeString(directory.resolve(CORRUPT_FILE), why + "\n");
+        } catch (IOException e) {
+            log.warn("corruption is not noted directory={} why={}", directory, e.toString());
+        }
+    }
+
+    /// Moves the directory aside if it is marked as corrupt. Returns whether it was moved, now or at an earlier start.
+    public boolean setAsideIfCorrupt() {
+        if (Files.exists(directory.resolve(CORRUPT_FILE))) {
+            int number = 1;
+            while (Files.exists(aside(number))) {
+                number++;
+            }
+            try {
+                Files.move(directory, aside(number), StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException e) {
+                throw new QuorateException(
+                        ErrorCode.IO_ERROR, "cannot move " + directory + " aside", e);
+            }
+            log.warn(
+                    "corrupt data moved aside, replicas are rebuilt from their peers; delete it afterwards directory={}",
+                    aside(number));
+        }
+        return Files.exists(aside(1));
+    }
+
+    private Path aside(int number) {
+        return directory.resolveSibling(directory.getFileName() + ".corrupt-" + number);
+    }
+
+    /// Deletes what a crash left of SSTs that were not ingested. Only the process that has the engine open may.
+    void clearIngestFiles() {
+        Path ingest = directory.resolve(INGEST_DIRECTORY);
+        try {
+            Files.createDirectories(ingest);
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(ingest)) {
+                for (Path file : files) {
+                    Files.delete(file);
+                }
+            }
+        } catch (IOException e) {
+            log.warn("unused files stay directory={} why={}", ingest, e.toString());
+        }
     }
 
     /// Makes the directory if need be, and refuses one that a newer release wrote.

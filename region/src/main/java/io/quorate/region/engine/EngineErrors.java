@@ -7,20 +7,23 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /// Turns RocksDB's errors into ones that tell an operator what to do.
-record EngineErrors(Path directory) {
+record EngineErrors(EngineDirectory home) {
+    /// Corruption is also noted in the directory.
     QuorateException of(String action, RocksDBException cause) {
+        Path directory = home.path();
         String message = String.valueOf(cause.getMessage());
         if (hasCode(cause, Status.Code.Corruption)) {
+            home.markCorrupt(message);
             return new QuorateException(
                             ErrorCode.DATA_CORRUPTED,
                             "the data in " + directory + " is corrupt: " + message,
                             cause)
                     .withHint(
-                            "Move this node's whole data directory, "
+                            "Check the disk and start the node again: it sets that directory aside and is"
+                                    + " rebuilt from the other nodes, which must be intact. To replace the disk, move"
+                                    + " the whole data directory, "
                                     + directory.toAbsolutePath().getParent()
-                                    + ", aside and start the node with the same command: it is rebuilt from"
-                                    + " the other nodes, which must be intact. Keep the old directory until"
-                                    + " then. A single node must be restored from a backup.");
+                                    + ", aside first. A single node must be restored from a backup.");
         }
         if (isDiskFull(cause)) {
             return new QuorateException(

@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.StorageEngine;
@@ -27,12 +28,15 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.HyperClockCache;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
 /// The engine on RocksDB: a column family per [Family], no write-ahead log, atomic flushes.
@@ -64,8 +68,12 @@ public final class RocksEngine implements StorageEngine {
 
     private final RocksDB db;
     private final EngineErrors errors;
+    private final WriteBacklog backlog;
+    private final Options forFiles;
+    private final AtomicLong ingestFiles = new AtomicLong();
     private final ColumnFamilyHandle[] families;
     private final int[] familyIds;
+    private final List<RangeSizes> sizes;
     private final List<AutoCloseable> owned;
     private final WriteOptions unlogged;
     private final ReadOptions newest;
@@ -87,8 +95,12 @@ public final class RocksEngine implements StorageEngine {
             RocksDB db,
             List<ColumnFamilyHandle> handles,
             List<AutoCloseable> owned,
-            EngineErrors errors) {
+            EngineErrors errors,
+            WriteBacklog backlog,
+            Options forFiles) {
         this.errors = errors;
+        this.backlog = backlog;
+        this.forFiles = forFiles;
         this.db = db;
         this.owned = owned;
         families = new ColumnFamilyHandle[Family.values().length];
@@ -99,6 +111,7 @@ public final class RocksEngine implements StorageEngine {
             familyIds[family.ordinal()] = handle.getID();
             owned.add(handle);
         }
+        sizes = handles.stream().map(handle -> new RangeSizes(db, handle)).toList();
         unlogged = own(owned, new WriteOptions().setDisableWAL(true));
         newest = own(owned, new ReadOptions());
         persistedOnly = own(owned, new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
@@ -107,12 +120,12 @@ public final class RocksEngine implements StorageEngine {
     /// Opens the engine in a directory, making it if need be. Throws [QuorateException] if the data
     /// is of a newer format, if another process has it open, or if the disk fails.
     ///
-    /// @param cacheBytes for blocks of data, index and filter of all families together
-    public static RocksEngine open(Path directory, long cacheBytes) {
+    /// @param memoryBytes for the block cache and the memtables together; memtables are flushed at half of it
+    public static RocksEngine open(Path directory, long memoryBytes) {
         EngineDirectory home = new EngineDirectory(directory);
         home.prepare();
         home.loadLibrary();
-        EngineErrors errors = new EngineErrors(directory);
+        EngineErrors errors = new EngineErrors(home);
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             DBOptions options =
@@ -125,17 +138,25 @@ public final class RocksEngine implements StorageEngine {
                                     .setMaxBackgroundJobs(2)
                                     .setKeepLogFileNum(4));
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
-            Cache cache = own(owned, new HyperClockCache(cacheBytes, 0, -1, false));
+            Cache cache = own(owned, new HyperClockCache(memoryBytes, 0, -1, false));
+            // Memtables are charged to the cache, which evicts blocks for them.
+            options.setWriteBufferManager(
+                    own(owned, new WriteBufferManager(memoryBytes / 2, cache)));
+            WriteBacklog backlog = new WriteBacklog(memoryBytes);
             BloomFilter bloom = own(owned, new BloomFilter(BLOOM_BITS, false));
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (Family family : Family.values()) {
-                ColumnFamilyOptions familyOptions = own(owned, familyOptions(cache, bloom));
+                ColumnFamilyOptions familyOptions =
+                        own(owned, backlog.limit(familyOptions(cache, bloom)));
                 descriptors.add(new ColumnFamilyDescriptor(rocksName(family), familyOptions));
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             RocksDB db = RocksDB.open(options, directory.toString(), descriptors, handles);
             owned.add(db);
-            return new RocksEngine(db, handles, owned, errors);
+            home.clearIngestFiles();
+            Options forFiles =
+                    own(owned, new Options(options, descriptors.getFirst().getOptions()));
+            return new RocksEngine(db, handles, owned, errors, backlog, forFiles);
         } catch (RocksDBException e) {
             closeAll(owned);
             throw errors.of("open", e);
@@ -266,7 +287,7 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try {
-            return Math.max(counted, RangeSizes.estimate(db, handle(family), lower, end));
+            return Math.max(counted, sizes.get(family.ordinal()).estimate(lower, end));
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
@@ -330,7 +351,9 @@ public final class RocksEngine implements StorageEngine {
                     throw e;
                 }
             }
-            return db.getLongProperty("rocksdb.is-write-stopped") > 0 ? Health.STALLED : Health.OK;
+            return db.getLongProperty("rocksdb.is-write-stopped") > 0 || backlog() >= 1
+                    ? Health.STALLED
+                    : Health.OK;
         } catch (RocksDBException e) {
             if (EngineErrors.isDiskFull(e)) {
                 return Health.DISK_FULL;
@@ -339,6 +362,33 @@ public final class RocksEngine implements StorageEngine {
         } finally {
             leave();
         }
+    }
+
+    @Override
+    public double backlog() {
+        enter();
+        try {
+            return backlog.of(db, families);
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public BulkLoad bulkLoad() {
+        return new SstLoad(
+                this, forFiles, () -> errors.home().ingestFile(ingestFiles.incrementAndGet()));
+    }
+
+    /// Moves sorted files that do not overlap into a family, durably.
+    void ingest(Family family, List<String> files) throws RocksDBException {
+        try (IngestExternalFileOptions options =
+                new IngestExternalFileOptions().setMoveFiles(true)) {
+            retryWhileDiskFull(() -> db.ingestExternalFile(handle(family), files, options));
+        }
+        freeIdle();
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
-import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionDescriptor;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class RegionSnapshot implements SnapshotSource {
     private static final int VERSION = 1;
     private static final int PIECE_BYTES = 64 << 10;
-    private static final long WRITE_BYTES = 1 << 20;
 
     /// In this order they travel. The ordinals of families are persisted elsewhere; here the place in
     /// this list is.
@@ -89,37 +88,32 @@ final class RegionSnapshot implements SnapshotSource {
         this.members = members;
     }
 
-    /// Removes all data in a range.
+    /// Removes all data in a range. Where there is none, the engine is spared a range tombstone.
     static void clear(StorageEngine engine, KeyRange range) {
-        if (!range.isEmpty()) {
+        if (range.isEmpty()) {
+            return;
+        }
+        try (EngineSnapshot now = engine.snapshot()) {
             for (Family family : FAMILIES) {
-                engine.deleteRange(family, lower(family, range), upper(family, range));
+                if (now.countBytes(family, lower(family, range), upper(family, range), 1) > 0) {
+                    engine.deleteRange(family, lower(family, range), upper(family, range));
+                }
             }
         }
     }
 
-    /// Writes the content of a snapshot into the engine. Returns how many bytes.
-    static long write(StorageEngine engine, SnapshotSource snapshot) {
-        long total = 0;
-        long bytes = 0;
-        EngineBatch batch = new EngineBatch();
-        try (Content content = snapshot.open()) {
+    /// Writes the content of a snapshot into the engine.
+    static void write(StorageEngine engine, SnapshotSource snapshot) {
+        try (Content content = snapshot.open();
+                BulkLoad load = engine.bulkLoad()) {
             for (ByteSlice pieces = content.next(); pieces != null; pieces = content.next()) {
                 ByteReader in = new ByteReader(pieces);
                 while (in.remaining() > 0) {
-                    readPiece(in, batch);
-                }
-                bytes += pieces.length();
-                total += pieces.length();
-                if (bytes >= WRITE_BYTES) {
-                    engine.write(batch);
-                    batch = new EngineBatch();
-                    bytes = 0;
+                    readPiece(in, load);
                 }
             }
+            load.finish();
         }
-        engine.write(batch);
-        return total;
     }
 
     @Override
@@ -210,7 +204,7 @@ final class RegionSnapshot implements SnapshotSource {
         }
     }
 
-    private static void readPiece(ByteReader in, EngineBatch batch) {
+    private static void readPiece(ByteReader in, BulkLoad load) {
         int version = in.getByte();
         if (version != VERSION) {
             throw new CorruptBytes("a piece of a region of version " + version);
@@ -221,7 +215,7 @@ final class RegionSnapshot implements SnapshotSource {
         }
         int count = in.getCount();
         for (int i = 0; i < count; i++) {
-            batch.put(FAMILIES.get(place), in.getBytes(), in.getBytes());
+            load.put(FAMILIES.get(place), in.getBytes(), in.getBytes());
         }
     }
 

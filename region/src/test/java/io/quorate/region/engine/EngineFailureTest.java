@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.StorageEngines;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.StorageEngine.Health;
@@ -63,6 +64,25 @@ class EngineFailureTest {
     }
 
     @Test
+    void corruptDataIsSetAsideAndIntactDataIsNot(@TempDir Path parent) throws IOException {
+        directory = parent.resolve("kv");
+        writeAndFlip(100);
+        assertThat(StorageEngines.setAsideIfCorrupt(directory)).as("nobody noticed yet").isFalse();
+        try (RocksEngine engine = open()) {
+            assertCorrupt(() -> engine.get(Family.WRITE, KEY));
+        }
+
+        assertThat(StorageEngines.setAsideIfCorrupt(directory)).isTrue();
+
+        assertThat(parent.resolve("kv.corrupt-1")).isDirectoryContaining("glob:**.sst");
+        try (RocksEngine engine = open()) {
+            assertThat(engine.get(Family.WRITE, KEY)).isNull();
+        }
+        assertThat(StorageEngines.setAsideIfCorrupt(directory)).as("at later starts too").isTrue();
+        assertThat(parent.resolve("kv.corrupt-2")).doesNotExist();
+    }
+
+    @Test
     void aWriteStallIsReportedWhileItLasts() throws RocksDBException {
         try (RocksEngine engine = open();
                 FlushOptions later =
@@ -73,9 +93,11 @@ class EngineFailureTest {
                 engine.db().flush(later, engine.handle(Family.WRITE));
             }
             Health paused = engine.health();
+            long blocked = engine.db().getLongProperty("rocksdb.is-write-stopped");
             engine.db().continueBackgroundWork();
-            write(engine);
+            engine.flush();
             assertThat(paused).isEqualTo(Health.STALLED);
+            assertThat(blocked).as("what is in the log can still be applied").isZero();
             assertThat(engine.health()).isEqualTo(Health.OK);
         }
     }

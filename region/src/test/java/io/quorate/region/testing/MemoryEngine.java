@@ -22,6 +22,7 @@ public final class MemoryEngine implements StorageEngine {
     private Map<Family, PersistentMap> contents = new EnumMap<>(Family.class);
 
     private boolean closed;
+    private volatile double backlog;
 
     public MemoryEngine(MemoryStorage storage) {
         this.storage = storage;
@@ -83,6 +84,16 @@ public final class MemoryEngine implements StorageEngine {
 
     @Override
     public void tidy() {}
+
+    @Override
+    public double backlog() {
+        return backlog;
+    }
+
+    /// Has the engine report that it is behind.
+    public void setBacklog(double share) {
+        backlog = share;
+    }
 
     @Override
     public @Nullable ByteSlice persisted(Family family, ByteSlice key) {

@@ -23,7 +23,9 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ public final class RegionCluster implements AutoCloseable {
     private final TreeMap<NodeId, Node> nodes = new TreeMap<>();
     private final CountingOracle oracle = new CountingOracle();
     private boolean keepsMembers;
+    private final Set<NodeId> rebuilt = new HashSet<>();
     private SplitConfig split = SplitConfig.STANDARD;
     private long nextId = 16_384;
     private NodeId directoryHost = NODES.getFirst();
@@ -130,6 +133,14 @@ public final class RegionCluster implements AutoCloseable {
     public void losePower(NodeId id) {
         nodes.remove(id);
         world.machine(id).losePower();
+    }
+
+    /// Starts the machine again with its log and an empty engine, as after corruption.
+    public void loseEngine(NodeId id) {
+        losePower(id);
+        storages.put(id, new MemoryStorage());
+        rebuilt.add(id);
+        restart(id);
     }
 
     public void restart(NodeId id) {
@@ -245,7 +256,7 @@ public final class RegionCluster implements AutoCloseable {
         StorageEngine engine = new MemoryEngine(storage);
         RegionStore store =
                 new RegionStore(env, rafts, engine, oracle, options, faults, ListRows::new);
-        if (NODES.contains(env.node())) {
+        if (NODES.contains(env.node()) && !rebuilt.contains(env.node())) {
             store.bootstrap(NODES);
         }
         store.start();

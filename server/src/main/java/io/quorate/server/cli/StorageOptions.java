@@ -13,6 +13,7 @@ final class StorageOptions {
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,9}) ?([kmg])i?b", Pattern.CASE_INSENSITIVE);
     private static final long REGION_BYTES_MIN = 4 << 10;
+    private static final long MEMORY_BYTES_MIN = 32 << 20;
 
     @Option(
             names = "--region-size",
@@ -28,6 +29,12 @@ final class StorageOptions {
                             + " (default: 3000 for node, 0 for start)")
     private @Nullable Long splitRequests;
 
+    @Option(
+            names = "--storage-memory",
+            paramLabel = "SIZE",
+            description = "block cache and memtables of a node, outside the heap (default: 512MB)")
+    private @Nullable String memory;
+
     /// @param defaults for the options that were not given
     StorageConfig config(StorageConfig defaults) {
         SplitConfig split = defaults.split();
@@ -39,7 +46,12 @@ final class StorageOptions {
                 regionSize == null
                         ? split.regionBytesMax()
                         : bytes("--region-size", regionSize, REGION_BYTES_MIN, "4kB");
-        return new StorageConfig(new SplitConfig(regionBytes, requests, split.roundNanos()));
+        long memoryBytes =
+                memory == null
+                        ? defaults.memoryBytes()
+                        : bytes("--storage-memory", memory, MEMORY_BYTES_MIN, "32MB");
+        return new StorageConfig(
+                new SplitConfig(regionBytes, requests, split.roundNanos()), memoryBytes);
     }
 
     private static long bytes(String option, String text, long min, String minText) {

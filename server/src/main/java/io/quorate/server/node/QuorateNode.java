@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final String ENGINE_DIRECTORY = "kv";
-    private static final long BLOCK_CACHE_BYTES = 256L << 20;
 
     private final Env env;
     private final RaftStore raft;
@@ -76,9 +75,10 @@ public final class QuorateNode implements AutoCloseable {
         env = founding.env();
         raft = new RaftStore(env, RaftStoreConfig.standard(clusterId));
         TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), nodes);
-        engine =
-                StorageEngines.rocks(
-                        Path.of(env.disk().machinePath(ENGINE_DIRECTORY)), BLOCK_CACHE_BYTES);
+        Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));
+        boolean rebuilds =
+                tso.meta().nodes().size() > 1 && StorageEngines.setAsideIfCorrupt(engineDirectory);
+        engine = StorageEngines.rocksWithin(engineDirectory, storage.memoryBytes());
         regions =
                 new RegionStore(
                         env,
@@ -88,7 +88,7 @@ public final class QuorateNode implements AutoCloseable {
                         RegionStoreOptions.of(heap.nodes()),
                         faults.region(),
                         QuorateSql.programs(heap.budget()));
-        regions.bootstrap(founding.firstVoters());
+        regions.bootstrap(rebuilds ? List.of() : founding.firstVoters());
         regions.start();
         raft.keepMembers(nodes, placement);
         RegionRouter router =

@@ -3,9 +3,12 @@ package io.quorate.server.node;
 import io.quorate.region.SplitConfig;
 
 /// How a node keeps its regions.
-public record StorageConfig(SplitConfig split) {
+///
+/// @param memoryBytes for the block cache and the memtables together, outside the heap
+public record StorageConfig(SplitConfig split, long memoryBytes) {
     /// For a node with a process of its own.
-    public static final StorageConfig STANDARD = new StorageConfig(SplitConfig.STANDARD);
+    public static final StorageConfig STANDARD =
+            new StorageConfig(SplitConfig.STANDARD, 512L << 20);
 
     /// For nodes that share a process. They share its processors too, so a split by load gains nothing.
     public static final StorageConfig SHARED_PROCESS =
@@ -13,5 +16,6 @@ public record StorageConfig(SplitConfig split) {
                     new SplitConfig(
                             SplitConfig.STANDARD.regionBytesMax(),
                             0,
-                            SplitConfig.STANDARD.roundNanos()));
+                            SplitConfig.STANDARD.roundNanos()),
+                    STANDARD.memoryBytes());
 }

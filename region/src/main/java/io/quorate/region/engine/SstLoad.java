@@ -1,0 +1,125 @@
+package io.quorate.region.engine;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.region.api.BulkLoad;
+import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.StorageEngine.Family;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+
+/// Writes sorted keys to SST files and has RocksDB ingest them, past the memtables. A small load is one ordinary
+/// write instead.
+final class SstLoad implements BulkLoad {
+    private static final long BATCH_BYTES_MAX = 1 << 20;
+    private static final long FILE_BYTES_MAX = 256 << 20;
+
+    private final RocksEngine engine;
+    private final Options options;
+    private final Supplier<Path> newFile;
+    private final EnvOptions envOptions;
+    private final Map<Family, List<String>> files = new EnumMap<>(Family.class);
+
+    /// Null once the load is large.
+    private @Nullable EngineBatch small = new EngineBatch();
+
+    private @Nullable SstFileWriter writer;
+    private Family writerFamily = Family.DEFAULT;
+
+    /// In `small`, or else in the current file.
+    private long bytes;
+
+    SstLoad(RocksEngine engine, Options options, Supplier<Path> newFile) {
+        engine.enter();
+        this.engine = engine;
+        this.options = options;
+        this.newFile = newFile;
+        envOptions = new EnvOptions();
+    }
+
+    @Override
+    public void put(Family family, ByteSlice key, ByteSlice value) {
+        EngineBatch batch = small;
+        if (batch == null) {
+            append(family, key, value);
+            return;
+        }
+        batch.put(family, key, value);
+        bytes += (long) key.length() + value.length();
+        if (bytes > BATCH_BYTES_MAX) {
+            small = null;
+            batch.writes()
+                    .forEach(each ->
+                            append(
+                                    each.family(),
+                                    each.key(),
+                                    Check.present(each.value(), "a load only puts")));
+        }
+    }
+
+    private void append(Family family, ByteSlice key, ByteSlice value) {
+        try {
+            SstFileWriter file = writer;
+            if (file == null || family != writerFamily || bytes > FILE_BYTES_MAX) {
+                endFile();
+                file = new SstFileWriter(envOptions, options);
+                writer = file;
+                writerFamily = family;
+                bytes = 0;
+                String path = newFile.get().toString();
+                files.computeIfAbsent(family, _ -> new ArrayList<>()).add(path);
+                file.open(path);
+            }
+            file.put(key.asReadOnlyArray(), value.asReadOnlyArray());
+            bytes += (long) key.length() + value.length();
+        } catch (RocksDBException e) {
+            throw engine.failed("load", e);
+        }
+    }
+
+    @Override
+    public void finish() {
+        if (small != null) {
+            engine.write(small);
+            return;
+        }
+        try {
+            endFile();
+            // RocksDB would flush overlapping deletions itself, and block all writes meanwhile.
+            engine.flush();
+            for (Map.Entry<Family, List<String>> family : files.entrySet()) {
+                engine.ingest(family.getKey(), family.getValue());
+            }
+        } catch (RocksDBException e) {
+            throw engine.failed("load", e);
+        }
+    }
+
+    private void endFile() throws RocksDBException {
+        try (SstFileWriter file = writer) {
+            writer = null;
+            if (file != null) {
+                file.finish();
+            }
+        }
+    }
+
+    /// Files of a load that failed are deleted when the engine is opened again.
+    @Override
+    public void close() {
+        if (writer != null) {
+            writer.close();
+        }
+        envOptions.close();
+        engine.leave();
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorate.region.engine;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/// How far flushes and compactions are behind the writes.
+///
+/// RocksDB's own remedy is to block the writing thread. That is the Raft applier, whose store would lose its
+/// leaderships. So RocksDB's limits are set far above the point at which the leaders admit no more writes.
+///
+/// @param memoryBytes the engine's budget
+record WriteBacklog(long memoryBytes) {
+    private static final long MEMTABLE_BYTES_MAX = 64 << 20;
+    private static final int LEVEL0_FILES_FROM = 20;
+    private static final int LEVEL0_FILES_FULL = 60;
+    private static final long PENDING_BYTES_FROM = 32L << 30;
+    private static final long PENDING_BYTES_FULL = 128L << 30;
+
+    ColumnFamilyOptions limit(ColumnFamilyOptions options) {
+        return options.setWriteBufferSize(memtableBytes())
+                .setMaxWriteBufferNumber(6)
+                .setLevel0SlowdownWritesTrigger(4 * LEVEL0_FILES_FULL)
+                .setLevel0StopWritesTrigger(5 * LEVEL0_FILES_FULL)
+                .setSoftPendingCompactionBytesLimit(4 * PENDING_BYTES_FULL)
+                .setHardPendingCompactionBytesLimit(5 * PENDING_BYTES_FULL);
+    }
+
+    /// From 0 to 1, for the family that is furthest behind.
+    double of(RocksDB db, ColumnFamilyHandle[] families) throws RocksDBException {
+        double worst = 0;
+        for (ColumnFamilyHandle family : families) {
+            // One memtable being flushed while the next one fills is normal.
+            double memtables =
+                    db.getLongProperty(family, "rocksdb.num-immutable-mem-table")
+                            + (double)
+                                            db.getLongProperty(
+                                                    family, "rocksdb.cur-size-active-mem-table")
+                                    / memtableBytes();
+            long files = Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
+            long pending = db.getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes");
+            worst = Math.max(worst, share(memtables, 1.5, 2));
+            worst = Math.max(worst, share((double) files, LEVEL0_FILES_FROM, LEVEL0_FILES_FULL));
+            worst =
+                    Math.max(
+                            worst,
+                            share(
+                                    (double) pending,
+                                    (double) PENDING_BYTES_FROM,
+                                    (double) PENDING_BYTES_FULL));
+        }
+        return worst;
+    }
+
+    private long memtableBytes() {
+        return Math.min(MEMTABLE_BYTES_MAX, memoryBytes / 8);
+    }
+
+    private static double share(double value, double from, double full) {
+        return Math.clamp((value - from) / (full - from), 0, 1);
+    }
+}
