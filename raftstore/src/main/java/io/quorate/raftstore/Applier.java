@@ -28,7 +28,7 @@ final class Applier {
     private final SnapshotFiles files;
     private final int number;
     private final Mailbox<Work> mailbox = new Mailbox<>();
-    private final List<Tasks.Task> installs = new ArrayList<>();
+    private final List<Promise<Boolean>> aside = new ArrayList<>();
     private boolean stopping;
 
     sealed interface Work {
@@ -59,7 +59,7 @@ final class Applier {
         /// for the replica comes before that is done.
         record Install(Replica replica, Key key) implements Work {}
 
-        /// Destroys the state of a replica that left its group.
+        /// Destroys the state of a replica that left its group, on a thread of its own. It is the replica's last work.
         record Destroy(Replica replica) implements Work {}
 
         record Probed(Probe probe) implements Work {}
@@ -106,7 +106,7 @@ final class Applier {
         } catch (RuntimeException | Error e) {
             env.halt("a state machine failed: its state is not known to be right any more", e);
         }
-        installs.forEach(Tasks.Task::join);
+        aside.forEach(Promise::await);
     }
 
     /// Does what stands at `place`, together with what can be joined to it; returns what is next.
@@ -139,17 +139,10 @@ final class Applier {
                     source.close();
                 }
             }
-            case Work.Install install -> {
-                installs.add(
-                        env.tasks()
-                                .start(
-                                        "install-" + install.replica().id(),
-                                        () -> install(install.replica(), install.key())));
-            }
-            case Work.Destroy destroy -> {
-                destroy.replica().stateMachine().destroy();
-                destroy.replica().loop().post(new LoopEvent.MachineDestroyed(destroy.replica()));
-            }
+            case Work.Install(Replica replica, Key key) ->
+                    startAside("install-" + replica.id(), () -> install(replica, key));
+            case Work.Destroy(Replica replica) ->
+                    startAside("destroy-" + replica.id(), () -> destroy(replica));
             case Work.Probed(Probe probe) -> probe.pass();
             case Work.Stop _ -> stopping = true;
         }
@@ -188,6 +181,33 @@ final class Applier {
         } else {
             replica.loop().leave(progressOf(replica));
         }
+    }
+
+    /// For work that flushes storage, which would hold up all other groups and the liveness probe.
+    private void startAside(String name, Runnable work) {
+        Promise<Boolean> done = new Promise<>();
+        aside.removeIf(Promise::isDone);
+        aside.add(done);
+        env.tasks()
+                .start(
+                        name,
+                        () -> {
+                            try {
+                                work.run();
+                            } finally {
+                                done.complete(true);
+                            }
+                        });
+    }
+
+    private void destroy(Replica replica) {
+        try {
+            replica.stateMachine().destroy();
+        } catch (RuntimeException | Error e) {
+            env.halt("the replica of " + replica.id() + " could not be destroyed", e);
+            return;
+        }
+        replica.loop().post(new LoopEvent.MachineDestroyed(replica));
     }
 
     private void install(Replica replica, Key key) {

@@ -20,6 +20,7 @@ import io.quorate.raftstore.raft.PeerStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,36 @@ class LogShorteningTest {
             }
             assertThat(asked).isBetween(5, 10);
             assertThat(log.firstIndex()).isGreaterThan(500);
+        }
+    }
+
+    @Test
+    void moreLogIsKeptForAMemberUntilItHasCaughtUpFromItsSnapshot(@TempDir Path directory)
+            throws IOException {
+        NodeId node = new NodeId(1);
+        Env env = MachineEnv.of(node, directory, new LoopbackNetwork().port(node), (_, _, _) -> {});
+        try (RaftLog file = RaftLog.open(env, LogConfig.standard(1))) {
+            GroupLog log = file.openGroup(GROUP, new EntryCache(0));
+            LogBatch batch = new LogBatch();
+            ByteSlice data = ByteSlice.wrap(new byte[1_000]);
+            EntriesItem item =
+                    batch.append(
+                            GROUP,
+                            LongStream.rangeClosed(1, 100)
+                                    .mapToObj(i -> new Entry(1, i, EntryKind.NORMAL, data))
+                                    .toList());
+            file.write(batch);
+            log.appended(item);
+            SnapshotConfig tenEntries = new SnapshotConfig(10_500, 600_000, 1, 1, 1, 1);
+            LogRetention filled = new LogRetention(tenEntries, 1_000);
+            filled.look(List.of(new PeerStatus(2, true, 0, 21, true, true)), log);
+            assertThat(filled.unneededIndex()).isEqualTo(20);
+            filled.look(List.of(new PeerStatus(2, true, 30, 31, true, false)), log);
+            assertThat(filled.unneededIndex()).isEqualTo(30);
+
+            LogRetention lagging = new LogRetention(tenEntries, 1_000);
+            lagging.look(List.of(new PeerStatus(2, false, 30, 31, true, false)), log);
+            assertThat(lagging.unneededIndex()).isEqualTo(90);
         }
     }
 }

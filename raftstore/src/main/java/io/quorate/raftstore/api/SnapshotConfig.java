@@ -4,7 +4,8 @@ import io.quorate.common.check.Check;
 
 /// When a lagging replica is given a snapshot instead of the log, and how one travels.
 ///
-/// @param logBytesKept of one group's log that much is kept for replicas that lag
+/// @param logBytesKept of one group's log that much is kept for replicas that lag, and 16 times as much for one that
+///     catches up from a snapshot
 /// @param logMillisKept a replica that is silent for longer has nothing kept for it
 /// @param chunkBytes about how much is sent at a time
 /// @param bytesPerSecond of all snapshots that a store sends
