@@ -82,9 +82,8 @@ final class Belonging {
         }
     }
 
-    /// Somebody campaigns. One that is no member any more does not know it.
-    void heardCandidate(long candidate, long appliedIndex) {
-        NodeId node = nodeOf(candidate);
+    /// Tells the node that it was removed, unless it is a member.
+    void evict(NodeId node, long appliedIndex) {
         if (!members.contains(node)) {
             former.tell(node, Math.max(appliedIndex, changedIndex));
         }

@@ -2,6 +2,7 @@ package io.quorate.raftstore;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.founding.Archive;
 import io.quorate.raftstore.founding.Charter;
 import io.quorate.raftstore.founding.ClusterEnv;
@@ -19,12 +20,18 @@ public record Founding(Env env, List<NodeId> firstVoters) {
     /// Waits until the cluster is founded. Other nodes are answered from now on.
     ///
     /// @param nodes all nodes of the cluster, this one too
-    /// @param votersMax with how many voters the first groups are born
+    /// @param votersMax with how many voters the first groups are born; 0 if this node must not found a cluster
     public static Founding await(Env env, List<NodeId> nodes, int votersMax) {
         Archive archive = new Archive(env, nodes);
         env.network().serve(FoundingService.SERVICE, (_, question) -> archive.answer(question));
         Charter charter = new Founder(env, nodes, votersMax, archive).find();
         return new Founding(
                 ClusterEnv.of(env, charter), charter.firstVoters(env.node(), archive.disk()));
+    }
+
+    /// As [#await(Env, List, int)], among the directory's members. A node with a replicated map knows that its cluster
+    /// exists, so it never founds one, however many of the nodes that it reaches are empty.
+    public static Founding await(Env env, NodeDirectory directory, int votersMax) {
+        return await(env, directory.members(), directory.map().isReplicated() ? 0 : votersMax);
     }
 }

@@ -7,21 +7,25 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
-import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.raftstore.liveness.Lease;
+import io.quorate.raftstore.placement.LocalGroup;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// What everybody but the loop sees of a replica. Its methods run on the caller's thread: they post to
 /// the loop, or look at what the loop left here.
-final class GroupHandle implements RaftGroup {
+final class GroupHandle implements LocalGroup {
     private final Replica replica;
     private final RaftLoop loop;
     private final Env env;
     private volatile GroupStatus status;
     private volatile @Nullable Lease lease;
+    private volatile @Nullable TransferRequest transferRequest;
+    private final LongAdder reads = new LongAdder();
 
     GroupHandle(Replica replica, RaftLoop loop, Env env, GroupStatus status) {
         this.replica = replica;
@@ -70,6 +74,7 @@ final class GroupHandle implements RaftGroup {
     /// Followers may have been told of a commit that is not applied here yet, hence the second half.
     @Override
     public boolean isReadable() {
+        reads.increment();
         return holdsLease() && replica.appliedIndex() >= status.commitIndex();
     }
 
@@ -91,6 +96,32 @@ final class GroupHandle implements RaftGroup {
 
     @Override
     public void transferLeadership(NodeId target) {
+        transferRequest = new TransferRequest(target, env.clock().nanos());
+        handOver(target);
+    }
+
+    @Override
+    public @Nullable TransferRequest lastTransferRequest() {
+        return transferRequest;
+    }
+
+    @Override
+    public void evict(NodeId node) {
+        loop.post(new LoopEvent.EvictionAsked(replica, node));
+    }
+
+    @Override
+    public long reads() {
+        return reads.sum();
+    }
+
+    @Override
+    public @Nullable KeySpan keys() {
+        return replica.stateMachine().keys();
+    }
+
+    @Override
+    public void handOver(NodeId target) {
         env.tasks()
                 .start(
                         "hand-over",

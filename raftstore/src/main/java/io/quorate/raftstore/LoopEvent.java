@@ -32,6 +32,9 @@ sealed interface LoopEvent {
 
     record TransferAsked(Replica replica, NodeId target) implements LoopEvent {}
 
+    /// The node holds a replica, but is said to be no member.
+    record EvictionAsked(Replica replica, NodeId node) implements LoopEvent {}
+
     /// Another store's messages; those for groups of other shards are passed over.
     record Received(RaftBatch batch) implements LoopEvent {}
 

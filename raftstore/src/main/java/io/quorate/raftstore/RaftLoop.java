@@ -143,6 +143,7 @@ final class RaftLoop {
                 transfer.replica().transfer(transfer.target());
                 touched(transfer.replica());
             }
+            case LoopEvent.EvictionAsked asked -> asked.replica().evict(asked.node());
             case LoopEvent.MembersAsked asked -> {
                 asked.replica().changeMembers(asked);
                 touched(asked.replica());
@@ -289,6 +290,7 @@ final class RaftLoop {
                     case LoopEvent.SnapshotTaken taken ->
                             taken.replica().snapshotTaken(taken.source());
                     case LoopEvent.TransferAsked _,
+                            LoopEvent.EvictionAsked _,
                             LoopEvent.Received _,
                             LoopEvent.Written _,
                             LoopEvent.Applied _,

@@ -8,13 +8,17 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.log.LogConfig;
 import io.quorate.raftstore.log.RaftLog;
+import io.quorate.raftstore.placement.LocalGroup;
 import io.quorate.raftstore.placement.PlacementLoop;
 import io.quorate.raftstore.raft.ConfState;
 import io.quorate.raftstore.raft.Message;
@@ -31,6 +35,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +63,7 @@ public final class RaftStore implements Closeable {
     private final LivenessLoop livenessLoop;
     private final Tasks.Task livenessTask;
     private final Replica.Surroundings around;
-    private @Nullable PlacementLoop placement;
+    private volatile @Nullable PlacementLoop placement;
 
     /// Opens the store in the node's data directory and starts its threads. Throws a
     /// [QuorateException] if the log is of a newer format, or another node's.
@@ -268,16 +274,55 @@ public final class RaftStore implements Closeable {
         return replica.handle();
     }
 
-    /// From now on this store sees to it that the groups it leads have the members they should, on the
-    /// nodes of the cluster. Once.
+    /// As [#place], for a fixed list of nodes.
     public void keepMembers(List<NodeId> nodes, PlacementConfig wanted) {
-        placement =
-                new PlacementLoop(
-                        env,
-                        nodes,
-                        () -> replicas.values().stream().map(Replica::handle).toList(),
-                        log::isFull,
-                        wanted);
+        place(NodeDirectory.inMemory(env.node(), nodes), wanted, () -> null, _ -> {});
+    }
+
+    /// From now on this store takes part in repairing and balancing the groups of the cluster. Once.
+    ///
+    /// @param policy gives null while it is unknown; then no group is made smaller
+    /// @param drained told, possibly more than once, of a decommissioning node that holds nothing any more; may block
+    public void place(
+            NodeDirectory directory,
+            PlacementConfig wanted,
+            Supplier<@Nullable ReplicaPolicy> policy,
+            Consumer<NodeId> drained) {
+        Check.that(placement == null, "placement is started once");
+        placement = new PlacementLoop(env, new PlacedStore(), directory, wanted, policy, drained);
+    }
+
+    /// The members of the cluster as this store sees them; empty before [#place].
+    public List<NodeStatus> nodes() {
+        PlacementLoop placing = placement;
+        return placing == null ? List.of() : placing.nodes();
+    }
+
+    /// Before a stop: hands over all groups that another node can lead, and tells the others to hand none back. Waits
+    /// until that is done or the time is over. Does nothing before [#place].
+    public void resign(long timeoutNanos) {
+        PlacementLoop placing = placement;
+        if (placing != null) {
+            placing.resign(timeoutNanos);
+        }
+    }
+
+    private final class PlacedStore implements PlacementLoop.Store {
+        @Override
+        public List<? extends LocalGroup> groups() {
+            return replicas.values().stream().map(Replica::handle).toList();
+        }
+
+        @Override
+        public @Nullable LocalGroup group(GroupId id) {
+            Replica replica = replicas.get(id);
+            return replica == null ? null : replica.handle();
+        }
+
+        @Override
+        public boolean isDiskFull() {
+            return log.isFull();
+        }
     }
 
     /// The replica of a group on this node; null if it is not open.

@@ -291,7 +291,7 @@ final class Replica implements Comparable<Replica> {
             return;
         }
         if (message instanceof Message.VoteRequest) {
-            belonging.heardCandidate(message.from(), appliedIndex);
+            evict(Belonging.nodeOf(message.from()));
         }
         raft.step(message);
         if (raft.forgottenIndex() > 0) {
@@ -340,6 +340,11 @@ final class Replica implements Comparable<Replica> {
         if (leadingTerm != 0) {
             belonging.heardNewcomer(node);
         }
+    }
+
+    /// Tells the node that it was removed, unless it is a member.
+    void evict(NodeId node) {
+        belonging.evict(node, appliedIndex);
     }
 
     /// Somebody says that this node is no member as of an entry. Where the log here goes further, it may

@@ -2,10 +2,10 @@ package io.quorate.sql;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
-import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.activity.ClusterSessions;
@@ -15,8 +15,10 @@ import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.bind.Binder;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.TemporaryRows;
@@ -42,6 +44,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of a node.
 public final class QuorateSql implements SqlEngine, AutoCloseable {
@@ -51,7 +54,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public static final String SUPERUSER = "quorate";
 
     private final Env env;
-    private final List<NodeId> nodes;
+    private final ClusterMeta meta;
     private final SchemaManager schemas;
     private final TemporaryFiles files;
     private final ClusterStages stages;
@@ -140,7 +143,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             int processors,
             ClientLimits limits) {
         this.env = env;
-        this.nodes = meta.nodes();
+        this.meta = meta;
         Functions functions = Functions.builtin();
         SystemCatalog system = new SystemCatalog(env.metrics(), functions, DATABASE, SUPERUSER);
         schemas =
@@ -153,11 +156,19 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         slots = new ConnectionSlots(limits);
         stages =
                 new ClusterStages(
-                        env, transactions, regions, nodes, functions, memory, files, processors);
+                        env,
+                        transactions,
+                        regions,
+                        meta::nodes,
+                        functions,
+                        memory,
+                        files,
+                        processors);
         services =
                 new Services(
                         env,
                         transactions,
+                        meta,
                         schemas,
                         new DdlExecutor(schemas, meta, regions, SUPERUSER),
                         new Sequences(env, transactions),
@@ -171,7 +182,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         limits,
                         files,
                         stages,
-                        new ClusterSessions(env, nodes, new OwnSessions()));
+                        new ClusterSessions(env, meta::nodes, new OwnSessions()));
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
 
@@ -205,9 +216,16 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         }
     }
 
+    /// What the tables ask of placement; null until this node has loaded a schema.
+    public @Nullable ReplicaPolicy replicaPolicy() {
+        Schema schema = schemas.leases().current();
+        return schema == null ? null : TableReplicas.policyOf(schema);
+    }
+
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
-        return new DeadStorages(schemas, new TemporaryRows(env, nodes, this::temporaryRows));
+        return new DeadStorages(
+                schemas, new TemporaryRows(env, meta::currentNodes, this::temporaryRows));
     }
 
     private List<ByteSlice> temporaryRows() {
@@ -255,8 +273,17 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return newSession(user, settings, client);
     }
 
+    /// The numbers of a node wrap around, and a session may outlast that.
+    private int freeProcessId() {
+        int processId;
+        do {
+            processId = ClusterSessions.processId(env.node(), sessionsOpened.incrementAndGet());
+        } while (sessions.containsKey(processId));
+        return processId;
+    }
+
     private Session newSession(String user, Map<String, String> settings, Client client) {
-        int processId = ClusterSessions.processId(env.node(), sessionsOpened.incrementAndGet());
+        int processId = freeProcessId();
         slots.acquire();
         try {
             SqlSession session =

@@ -2,7 +2,9 @@ package io.quorate.tso;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -11,12 +13,15 @@ import java.util.List;
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta {
     private final NodeId node;
-    private final List<NodeId> nodes;
+    private final NodeDirectory directory;
+    private final ClusterNodes membership;
     private final OracleChannel channel;
 
-    MetaClient(NodeId node, List<NodeId> nodes, OracleChannel channel) {
+    MetaClient(
+            NodeId node, NodeDirectory directory, ClusterNodes membership, OracleChannel channel) {
         this.node = node;
-        this.nodes = List.copyOf(nodes);
+        this.directory = directory;
+        this.membership = membership;
         this.channel = channel;
     }
 
@@ -61,7 +66,12 @@ final class MetaClient implements ClusterMeta {
 
     @Override
     public List<NodeId> nodes() {
-        return nodes;
+        return directory.members();
+    }
+
+    @Override
+    public ClusterNodes membership() {
+        return membership;
     }
 
     private static Error unexpected(TsoReply reply) {

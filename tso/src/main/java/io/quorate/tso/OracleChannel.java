@@ -13,6 +13,7 @@ import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import io.quorate.tso.rpc.TsoService;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the oracle's leader and asks it, until it answers. Where this node leads there is no network
@@ -30,13 +31,14 @@ final class OracleChannel {
     private final Env env;
     private final OracleReplica replica;
     private final OracleLeader local;
-    private final List<NodeId> nodes;
+    private final Supplier<List<NodeId>> nodes;
     private final Service<TsoRequest, TsoReply> service = TsoService.service();
 
     private volatile @Nullable NodeId lastToAnswer;
 
     /// @param nodes who may lead
-    OracleChannel(Env env, OracleReplica replica, OracleLeader local, List<NodeId> nodes) {
+    OracleChannel(
+            Env env, OracleReplica replica, OracleLeader local, Supplier<List<NodeId>> nodes) {
         this.env = env;
         this.replica = replica;
         this.local = local;
@@ -106,16 +108,21 @@ final class OracleChannel {
     }
 
     /// The node told of, then the leader this replica knows, and every third time some other: the
-    /// leader this replica knows may be one it cannot reach.
+    /// leader this replica knows may be one it cannot reach. A node without a replica begins with the last to answer.
     private NodeId target(@Nullable NodeId hint, int attempt) {
         if (hint != null) {
             return hint;
         }
-        @Nullable NodeId known = replica.status().leader();
+        @Nullable NodeId known = replica.leader();
         if (known != null && attempt % 3 != 2) {
             return known;
         }
-        return nodes.get(env.random().nextInt(nodes.size()));
+        @Nullable NodeId last = lastToAnswer;
+        if (last != null && attempt == 0) {
+            return last;
+        }
+        List<NodeId> candidates = nodes.get();
+        return candidates.get(env.random().nextInt(candidates.size()));
     }
 
     private long jitter(long nanos) {

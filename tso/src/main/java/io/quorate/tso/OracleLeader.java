@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.tso.api.Timestamp;
@@ -11,6 +12,8 @@ import io.quorate.tso.batch.SharedRounds;
 import io.quorate.tso.meta.MetaCommand;
 import io.quorate.tso.meta.MetaCommands;
 import io.quorate.tso.meta.MetaResult;
+import io.quorate.tso.nodes.NodeChange;
+import io.quorate.tso.nodes.NodeOutcome;
 import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 import io.quorate.tso.rpc.TsoReply;
@@ -38,6 +41,7 @@ final class OracleLeader {
 
     private final Env env;
     private final OracleReplica replica;
+    private final NodeDirectory directory;
     private final SharedRounds<Boolean> confirmations;
     private final LongAdder timestampsCounter;
     private final ReentrantLock lock = new ReentrantLock();
@@ -45,7 +49,8 @@ final class OracleLeader {
     /// The raising of the limit that is under way. Guarded by `lock`.
     private Promise<Boolean> raising = Promise.completed(true);
 
-    OracleLeader(Env env, OracleReplica replica) {
+    OracleLeader(Env env, OracleReplica replica, NodeDirectory directory) {
+        this.directory = directory;
         this.env = env;
         this.replica = replica;
         this.confirmations = new SharedRounds<>(env, CALLERS_MAX, _ -> confirmNow());
@@ -74,12 +79,15 @@ final class OracleLeader {
             }
             case TsoRequest.ReleaseSchemaLeases(NodeId node, long belowVersion) ->
                     agree(new MetaCommand.ReleaseLeases(node, belowVersion));
+            case TsoRequest.ChangeNodes(NodeChange change) ->
+                    agree(new MetaCommand.ChangeNodes(change));
+            case TsoRequest.ReadMap() ->
+                    surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
         };
     }
 
     private TsoReply timestamps(int count) {
-        if (replica.term().term() == LeaderTerm.NOT_LEADING
-                || !(replica.group().isReadable() || isConfirmed())) {
+        if (!surelyLeads()) {
             return notLeader();
         }
         long deadline = env.clock().nanos() + PATIENCE_NANOS;
@@ -105,6 +113,11 @@ final class OracleLeader {
                 }
             }
         }
+    }
+
+    private boolean surelyLeads() {
+        return replica.term().term() != LeaderTerm.NOT_LEADING
+                && (replica.group().isReadable() || isConfirmed());
     }
 
     private boolean isConfirmed() {
@@ -175,13 +188,14 @@ final class OracleLeader {
             case MetaResult.LeaseRefused(long minimum) -> new TsoReply.LeaseRefused(minimum);
             case MetaResult.OldLeases old -> new TsoReply.OldLeases(old.leases());
             case MetaResult.Released() -> new TsoReply.Released();
+            case MetaResult.NodesChanged(NodeOutcome outcome) -> new TsoReply.NodesChanged(outcome);
             case MetaResult.LimitRaised _ -> throw Check.unreachable("no node asks for the limit");
             case MetaResult.Nothing() -> throw Check.unreachable("a command is never empty");
         };
     }
 
     private TsoReply notLeader() {
-        @Nullable NodeId leader = replica.status().leader();
+        @Nullable NodeId leader = replica.leader();
         return leader != null && leader.equals(env.node())
                 ? new TsoReply.TryAgain("the leader is not ready yet")
                 : new TsoReply.NotLeader(leader);

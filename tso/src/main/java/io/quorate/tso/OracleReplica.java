@@ -5,11 +5,13 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.tso.meta.MetaStateMachine;
 import io.quorate.tso.oracle.LeaderTerm;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// This node's replica of the oracle's group. A node that is no member has one as well, which knows
 /// nothing and waits; one that was taken out of the group and is made a member again gets a new one.
@@ -17,15 +19,17 @@ final class OracleReplica {
     private final Env env;
     private final RaftStore store;
     private final List<NodeId> firstVoters;
+    private final NodeDirectory directory;
     private final ReentrantLock beginning = new ReentrantLock();
     private volatile Life life;
 
     private record Life(RaftGroup group, LeaderTerm term) {}
 
-    OracleReplica(Env env, RaftStore store, List<NodeId> firstVoters) {
+    OracleReplica(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
         this.env = env;
         this.store = store;
         this.firstVoters = firstVoters;
+        this.directory = directory;
         life = begin();
         store.onUnknownGroup(GroupId.ORACLE, this::invited);
     }
@@ -43,9 +47,18 @@ final class OracleReplica {
         return life.group.status();
     }
 
+    /// Null if none is known. A replica that is no member hears of no new leader, so its last one does not count.
+    @Nullable NodeId leader() {
+        RaftGroup group = life.group;
+        GroupStatus status = group.status();
+        boolean isMember =
+                status.members().contains(env.node()) && group.equals(store.group(GroupId.ORACLE));
+        return isMember ? status.leader() : null;
+    }
+
     private Life begin() {
         LeaderTerm term = new LeaderTerm(env.clock());
-        MetaStateMachine machine = new MetaStateMachine(env.disk(), term);
+        MetaStateMachine machine = new MetaStateMachine(env.disk(), term, directory::learn);
         return new Life(store.openOrJoin(GroupId.ORACLE, firstVoters, machine), term);
     }
 

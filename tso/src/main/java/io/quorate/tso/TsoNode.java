@@ -4,6 +4,8 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.rpc.TsoService;
@@ -17,18 +19,42 @@ public final class TsoNode {
     private final OracleChannel channel;
     private final OracleClient oracle;
     private final MetaClient meta;
+    private final NodeRegistry registry;
 
     /// Opens the replica and begins to serve. Throws where the saved state is damaged.
     ///
     /// @param firstVoters as of [RaftStore#openOrJoin]
     /// @param nodes all nodes of the cluster, whether or not they have a part in the oracle
     public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, List<NodeId> nodes) {
-        replica = new OracleReplica(env, store, firstVoters);
-        OracleLeader leader = new OracleLeader(env, replica);
+        this(env, store, firstVoters, NodeDirectory.inMemory(env.node(), nodes));
+    }
+
+    /// For a cluster whose nodes change.
+    ///
+    /// @param directory told of each change of the cluster map
+    public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
+        replica = new OracleReplica(env, store, firstVoters, directory);
+        OracleLeader leader = new OracleLeader(env, replica, directory);
         env.network().serve(TsoService.service(), (_, request) -> leader.handle(request));
-        channel = new OracleChannel(env, replica, leader, nodes);
+        channel = new OracleChannel(env, replica, leader, () -> candidates(store, directory));
         oracle = new OracleClient(env, channel);
-        meta = new MetaClient(env.node(), nodes, channel);
+        registry = new NodeRegistry(env, store, directory, channel);
+        meta = new MetaClient(env.node(), directory, registry, channel);
+    }
+
+    /// Who may lead the oracle: the live nodes that say that they vote in its group, or else anybody.
+    private static List<NodeId> candidates(RaftStore store, NodeDirectory directory) {
+        List<NodeId> voters =
+                store.nodes().stream()
+                        .filter(node ->
+                                node.votesInOracle() && node.liveness() == NodeStatus.Liveness.LIVE)
+                        .map(node -> node.node().id())
+                        .toList();
+        return voters.size() > 1 ? voters : directory.members();
+    }
+
+    public NodeRegistry registry() {
+        return registry;
     }
 
     public TimestampOracle oracle() {
@@ -41,7 +67,7 @@ public final class TsoNode {
 
     /// The node that leads the oracle's group, as far as known here.
     public @Nullable NodeId leader() {
-        NodeId known = replica.status().leader();
+        NodeId known = replica.leader();
         return known == null ? channel.lastToAnswer() : known;
     }
 

@@ -16,6 +16,15 @@ public record VersionRange(int oldest, int newest) {
         return Math.max(oldest, other.oldest) <= Math.min(newest, other.newest);
     }
 
+    public void write(ByteWriter out) {
+        out.putVarInt(oldest);
+        out.putVarInt(newest);
+    }
+
+    public static VersionRange read(ByteReader in) {
+        return new VersionRange(in.getVarInt(), in.getVarInt());
+    }
+
     @Override
     public String toString() {
         return oldest == newest ? String.valueOf(oldest) : oldest + " to " + newest;

@@ -35,6 +35,7 @@ public interface RaftGroup {
     Promise<ProposeResult> changeMembers(long expectedTerm, MemberChange change);
 
     /// Asks the leader to hand over to `target`. A wish, seen in [#status()] when it came true.
+    /// For ten minutes placement does not move the leader for balance, and it gives `target` a replica if it has none.
     void transferLeadership(NodeId target);
 
     GroupStatus status();

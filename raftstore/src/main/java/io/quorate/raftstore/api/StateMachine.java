@@ -33,6 +33,11 @@ public interface StateMachine {
     /// proposed now. On a thread of its own: leadership goes when it returns.
     default void beforeHandOver() {}
 
+    /// The keys that the group holds, by which a [ReplicaPolicy] applies; null if it holds none. Asked on any thread.
+    default @Nullable KeySpan keys() {
+        return null;
+    }
+
     /// The index up to which the state is durable by itself, so that the log before it may go.
     long durableIndex();
 

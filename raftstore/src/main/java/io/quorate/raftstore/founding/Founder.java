@@ -36,7 +36,7 @@ public final class Founder {
     /// The last attempt heard of.
     private Ballot last = Ballot.NONE;
 
-    /// @param votersMax with how many voters the first groups are born
+    /// @param votersMax with how many voters the first groups are born; 0 if this node must not found a cluster
     public Founder(Env env, List<NodeId> nodes, int votersMax, Archive archive) {
         this.env = env;
         this.nodes = nodes;
@@ -58,7 +58,7 @@ public final class Founder {
             long now = env.clock().nanos();
             if (answers.size() < majority()) {
                 completeNanos = now;
-            } else if (isTurn(answers, now - completeNanos)) {
+            } else if (votersMax > 0 && isTurn(answers, now - completeNanos)) {
                 found(answers.keySet());
             }
             if (now - saidNanos >= SAY_NANOS) {

@@ -1,37 +1,29 @@
 package io.quorate.raftstore.placement;
 
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.Codec;
-import io.quorate.common.codec.CorruptBytes;
-import io.quorate.common.env.Network;
+import io.quorate.raftstore.api.ClusterMap;
+import org.jspecify.annotations.Nullable;
 
-/// What stores tell each other, asked or answering: that they are there, how many replicas they hold, and
-/// whether their disk has room.
+/// A heartbeat between two stores, or its answer. It also spreads the cluster map.
 ///
-/// Whoever has room speaks version 1, which says nothing of it. To a store that knows no other version, one
-/// without room is silent: it is given nothing new.
-record Greeting(int replicas, boolean hasRoom) {
-    static final Network.Service<Greeting, Greeting> SERVICE =
-            new Network.Service<>("store-greeting", new Bytes(), new Bytes());
+/// @param revision of the sender's map
+/// @param map the sender's map if the receiver's is older
+record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
+    /// @param load as [io.quorate.raftstore.api.NodeStatus#load]
+    /// @param hasRoom whether the disk takes new entries
+    /// @param hasSpareRoom whether it has enough free space to be given replicas for balance alone
+    /// @param isStopping whether the node is handing over its leaders to stop
+    record Stats(
+            int replicas,
+            int leaders,
+            long load,
+            boolean votesInOracle,
+            boolean hasRoom,
+            boolean hasSpareRoom,
+            boolean isStopping) {
+        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false);
 
-    private static final class Bytes implements Codec<Greeting> {
-        private static final int WITH_ROOM = 1;
-        private static final int WITHOUT_ROOM = 2;
-
-        @Override
-        public void write(Greeting greeting, ByteWriter out) {
-            out.putByte(greeting.hasRoom ? WITH_ROOM : WITHOUT_ROOM);
-            out.putVarInt(greeting.replicas);
-        }
-
-        @Override
-        public Greeting read(ByteReader in) {
-            int version = in.getByte();
-            if (version != WITH_ROOM && version != WITHOUT_ROOM) {
-                throw new CorruptBytes("a greeting of version " + version);
-            }
-            return new Greeting(in.getVarInt(), version == WITH_ROOM);
+        Stats stopping() {
+            return new Stats(replicas, leaders, load, votesInOracle, hasRoom, hasSpareRoom, true);
         }
     }
 }

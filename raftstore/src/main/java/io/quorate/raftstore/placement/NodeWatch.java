@@ -3,58 +3,70 @@ package io.quorate.raftstore.placement;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
-import io.quorate.raftstore.placement.Roster.Presence;
 import io.quorate.raftstore.placement.Roster.Sight;
-import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/// Asks the other nodes, again and again, whether they are there.
+/// Exchanges heartbeats with the other members.
 ///
-/// Silence is counted in questions without an answer, not by the clock: a node that was suspended must
-/// not believe that everybody else was silent.
+/// Silence is counted in heartbeats without an answer, not by the clock: a node that was suspended must not conclude
+/// that all others were silent.
+///
+/// Of two nodes, the one that joined later knows the other's address. So the cluster map that heartbeats carry reaches
+/// every node even while the oracle has no majority.
 final class NodeWatch {
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /// A node that did not answer so many questions in a row is not given new work.
-    private static final int QUESTIONS_MISSED_MAX = 3;
+    /// A node that missed so many heartbeats in a row is unreachable.
+    private static final int MISSES_MAX = 3;
 
     /// A node that answered so many in a row is steady.
     private static final int ANSWERS_MIN = 30;
 
     private final Env env;
+    private final NodeDirectory directory;
     private final PlacementConfig config;
-    private final Supplier<Greeting> own;
-    private final TreeMap<NodeId, Other> others = new TreeMap<>();
+    private final Supplier<Greeting.Stats> own;
+    private final ConcurrentSkipListMap<NodeId, Other> others = new ConcurrentSkipListMap<>();
 
-    /// One other node. Written by the thread that asks it, save for `silentMillis`, which the loop
-    /// raises while nobody asks.
+    /// One other node. The counts are written by the one thread that is asking it.
     private static final class Other {
-        private volatile boolean isAsked;
+        private final AtomicBoolean isAsked = new AtomicBoolean();
         private volatile boolean wasHeard;
         private volatile long silentMillis;
         private volatile int answersInRow;
-        private volatile Greeting greeting = new Greeting(0, true);
+        private volatile Greeting.Stats stats = Greeting.Stats.EMPTY;
+        private volatile long revision = Long.MAX_VALUE;
     }
 
-    NodeWatch(Env env, List<NodeId> nodes, PlacementConfig config, Supplier<Greeting> own) {
+    NodeWatch(
+            Env env,
+            NodeDirectory directory,
+            PlacementConfig config,
+            Supplier<Greeting.Stats> own) {
         this.env = env;
+        this.directory = directory;
         this.config = config;
         this.own = own;
-        for (NodeId node : nodes) {
-            if (!node.equals(env.node())) {
-                others.put(node, new Other());
-            }
-        }
-        env.network().serve(Greeting.SERVICE, (_, _) -> own.get());
+        env.network().serve(PlacementWire.GREETING, this::answer);
     }
 
-    /// Asks everybody who is not being asked, without waiting for answers.
+    /// Sends a heartbeat to each member that has none outstanding, without waiting.
     void ask() {
-        others.forEach((node, other) -> {
-            if (!other.isAsked) {
-                other.isAsked = true;
+        others.keySet().removeIf(directory.map()::isRemoved);
+        for (NodeId node : directory.members()) {
+            if (node.equals(env.node())) {
+                continue;
+            }
+            Other other = other(node);
+            if (other.isAsked.compareAndSet(false, true)) {
                 env.tasks()
                         .start(
                                 "greet-" + node,
@@ -62,11 +74,21 @@ final class NodeWatch {
                                     try {
                                         ask(node, other);
                                     } finally {
-                                        other.isAsked = false;
+                                        other.isAsked.set(false);
                                     }
                                 });
             }
-        });
+        }
+    }
+
+    Roster roster() {
+        TreeMap<NodeId, Sight> nodes = new TreeMap<>();
+        for (NodeRecord node : directory.map().nodes().values()) {
+            if (node.isMember()) {
+                nodes.put(node.id(), sightOf(node));
+            }
+        }
+        return new Roster(nodes);
     }
 
     private void ask(NodeId node, Other other) {
@@ -74,44 +96,59 @@ final class NodeWatch {
                 env.network()
                         .call(
                                 node,
-                                Greeting.SERVICE,
-                                own.get(),
+                                PlacementWire.GREETING,
+                                greeting(other.revision),
                                 config.lookMillis() * NANOS_PER_MILLI);
         if (result instanceof CallResult.Answered<Greeting>(Greeting greeting)) {
-            other.greeting = greeting;
+            take(other, greeting);
             other.silentMillis = 0;
             int answersBefore = other.answersInRow;
             other.answersInRow = Math.min(answersBefore + 1, ANSWERS_MIN);
             other.wasHeard = true;
         } else {
-            // Only one question at a time is under way.
             long silentBefore = other.silentMillis;
             other.silentMillis = silentBefore + config.lookMillis();
             other.answersInRow = 0;
         }
     }
 
-    Roster roster() {
-        TreeMap<NodeId, Sight> nodes = new TreeMap<>();
-        nodes.put(env.node(), sight(Presence.THERE, true, own.get()));
-        others.forEach((node, other) -> {
-            boolean isSteady = other.answersInRow == ANSWERS_MIN;
-            nodes.put(node, sight(presenceOf(other), isSteady, other.greeting));
-        });
-        return new Roster(Math.min(config.replicas(), nodes.size()), nodes);
+    private Greeting answer(NodeId from, Greeting greeting) {
+        take(other(from), greeting);
+        return greeting(greeting.revision());
     }
 
-    private static Sight sight(Presence presence, boolean isSteady, Greeting greeting) {
-        return new Sight(presence, isSteady, greeting.replicas(), greeting.hasRoom());
+    private void take(Other other, Greeting greeting) {
+        other.stats = greeting.stats();
+        other.revision = greeting.revision();
+        ClusterMap map = greeting.map();
+        if (map != null) {
+            directory.learn(map);
+        }
     }
 
-    private Presence presenceOf(Other other) {
+    private Greeting greeting(long theirRevision) {
+        ClusterMap map = directory.map();
+        return new Greeting(own.get(), map.revision(), theirRevision < map.revision() ? map : null);
+    }
+
+    private Other other(NodeId node) {
+        return others.computeIfAbsent(node, _ -> new Other());
+    }
+
+    private Sight sightOf(NodeRecord node) {
+        if (node.id().equals(env.node())) {
+            return new Sight(node, Liveness.LIVE, true, own.get());
+        }
+        Other other = other(node.id());
+        return new Sight(node, livenessOf(other), other.answersInRow == ANSWERS_MIN, other.stats);
+    }
+
+    private Liveness livenessOf(Other other) {
         long silentMillis = other.silentMillis;
         if (silentMillis >= config.goneMillis()) {
-            return Presence.GONE;
+            return Liveness.DEAD;
         }
-        boolean isThere =
-                other.wasHeard && silentMillis < (long) QUESTIONS_MISSED_MAX * config.lookMillis();
-        return isThere ? Presence.THERE : Presence.SILENT;
+        boolean isLive = other.wasHeard && silentMillis < (long) MISSES_MAX * config.lookMillis();
+        return isLive ? Liveness.LIVE : Liveness.UNREACHABLE;
     }
 }

@@ -4,145 +4,306 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
-import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks now and then at the groups that are led from here and has the changes made that [Placement]
-/// wants. It waits for none of them: what became of one shows in the group. While the disk here has no room,
-/// it hands the groups over instead: they could only be read. A leader that was lost gets its groups back when it has
-/// returned for good, for whoever spread the leaders over the nodes wants them there.
+/// A store's part in placement: it reports its groups and carries out operators. It also hands over leadership by
+/// itself: while its disk is full, before it stops, and back to a lost leader that has returned.
 public final class PlacementLoop {
     private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /// At one look: a group takes nothing new while its leader changes.
+    /// Per round: a group takes no writes while its leader changes.
     private static final int HANDED_BACK_MAX = 16;
+
+    private static final long PIN_MILLIS = 600_000;
+    private static final long SPARE_BYTES_MIN = 1L << 30;
+    private static final long RESIGN_POLL_NANOS = 20 * NANOS_PER_MILLI;
+    private static final int POLLS_PER_RESIGN_ATTEMPT = 25;
 
     private final Env env;
     private final PlacementConfig config;
-    private final Supplier<List<? extends RaftGroup>> groups;
-    private final BooleanSupplier diskFull;
+    private final Store store;
     private final NodeWatch watch;
+    private final LoadMeter meter = new LoadMeter();
+
+    /// Kept here because a request outlasts the replica that took it.
+    private final Map<GroupId, LocalGroup.TransferRequest> transferRequests =
+            new ConcurrentSkipListMap<>();
+
     private final LongAdder changes;
+    private final LongAdder transfers;
     private final Promise<Boolean> stopped = new Promise<>();
-    private final Tasks.Task task;
+    private final List<Tasks.Task> tasks;
+    private volatile Greeting.Stats stats = Greeting.Stats.EMPTY;
+    private volatile boolean isStopping;
 
-    /// Changes that were asked for and not answered yet.
-    private final TreeMap<GroupId, Promise<ProposeResult>> underWay = new TreeMap<>();
+    /// The store that the loop runs on. For any thread.
+    public interface Store {
+        List<? extends LocalGroup> groups();
 
-    /// Starts the loop.
-    ///
-    /// @param nodes all nodes of the cluster, this one too
-    /// @param groups the groups of this store, as they are at any time
-    /// @param diskFull whether this store's disk has no room
+        @Nullable LocalGroup group(GroupId id);
+
+        boolean isDiskFull();
+    }
+
+    /// Starts the loop. The parameters are those of [io.quorate.raftstore.RaftStore#place].
     public PlacementLoop(
             Env env,
-            List<NodeId> nodes,
-            Supplier<List<? extends RaftGroup>> groups,
-            BooleanSupplier diskFull,
-            PlacementConfig config) {
+            Store store,
+            NodeDirectory directory,
+            PlacementConfig config,
+            Supplier<@Nullable ReplicaPolicy> policy,
+            Consumer<NodeId> drained) {
         this.env = env;
         this.config = config;
-        this.groups = groups;
-        this.diskFull = diskFull;
-        watch =
-                new NodeWatch(
-                        env,
-                        nodes,
-                        config,
-                        () -> new Greeting(groups.get().size(), !diskFull.getAsBoolean()));
+        this.store = store;
+        watch = new NodeWatch(env, directory, config, () -> isStopping ? stats.stopping() : stats);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
-        // A node is whole again when it votes in as many groups as before.
+        transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
-        task = env.tasks().start("placement", this::run);
+        env.network().serve(PlacementWire.REPORT, (_, _) -> report());
+        env.network()
+                .serve(
+                        PlacementWire.OPERATORS,
+                        (_, operators) -> {
+                            operators.forEach(this::execute);
+                            return true;
+                        });
+        Coordinator coordinator = new Coordinator(env, config, policy, drained);
+        tasks =
+                List.of(
+                        repeat("placement", this::look),
+                        repeat("scheduler", () -> coordinate(coordinator, directory.map())));
     }
 
     public void stop() {
         stopped.complete(true);
-        task.join();
+        tasks.forEach(Tasks.Task::join);
     }
 
-    private void run() {
-        while (stopped.await(env, config.lookMillis() * NANOS_PER_MILLI) == null) {
-            env.tasks().attempt("placement", this::look);
-            env.tasks().attempt("node-watch", watch::ask);
+    /// The members of the cluster as this store sees them.
+    public List<NodeStatus> nodes() {
+        return watch.roster().nodes().values().stream()
+                .map(node ->
+                        new NodeStatus(
+                                node.record(),
+                                node.liveness(),
+                                node.stats().replicas(),
+                                node.stats().leaders(),
+                                node.stats().load(),
+                                node.stats().votesInOracle()))
+                .toList();
+    }
+
+    /// As [io.quorate.raftstore.RaftStore#resign].
+    public void resign(long timeoutNanos) {
+        isStopping = true;
+        watch.ask();
+        long deadline = env.clock().nanos() + timeoutNanos;
+        for (int poll = 0; env.clock().nanos() - deadline < 0; poll++) {
+            Map<LocalGroup, NodeId> heirs = heirs(watch.roster(), poll);
+            if (heirs.isEmpty()) {
+                return;
+            }
+            if (poll % POLLS_PER_RESIGN_ATTEMPT == 0) {
+                heirs.forEach(LocalGroup::handOver);
+            }
+            env.tasks().sleepNanos(RESIGN_POLL_NANOS);
+        }
+        log.warn("leadership not handed over in time groups={}", heirs(watch.roster(), 0).size());
+    }
+
+    private Tasks.Task repeat(String name, Runnable round) {
+        return env.tasks()
+                .start(
+                        name,
+                        () -> {
+                            do {
+                                env.tasks().attempt(name, round);
+                            } while (stopped.await(env, config.lookMillis() * NANOS_PER_MILLI)
+                                    == null);
+                        });
+    }
+
+    /// The oracle's leader coordinates; for a fixed list of nodes, which may have no oracle, the first live one does.
+    private void coordinate(Coordinator coordinator, ClusterMap map) {
+        Roster roster = watch.roster();
+        LocalGroup oracle = store.group(GroupId.ORACLE);
+        boolean isCoordinator =
+                map.isReplicated()
+                        ? oracle != null && oracle.status().leading()
+                        : roster.nodes().headMap(env.node()).values().stream()
+                                .noneMatch(Roster.Sight::isLive);
+        if (isCoordinator) {
+            coordinator.round(roster);
         }
     }
 
     private void look() {
-        underWay.values().removeIf(Promise::isDone);
+        List<? extends LocalGroup> groups = store.groups();
+        meter.sample(groups, env.clock().nanos());
+        stats = count(groups);
+        watch.ask();
         Roster roster = watch.roster();
-        List<? extends RaftGroup> present = groups.get();
-        if (diskFull.getAsBoolean()) {
-            present.forEach(group -> handOver(group, roster));
-            return;
-        }
-        long filling =
-                present.stream()
-                        .map(RaftGroup::status)
-                        .filter(group -> group.leading() && !group.members().learners().isEmpty())
-                        .count();
-        int handedBack = 0;
-        for (RaftGroup group : present) {
-            GroupStatus status = group.status();
-            if (!status.leading() || underWay.containsKey(group.id())) {
-                continue;
-            }
-            NodeId returned = status.returned();
-            if (returned != null && handedBack < HANDED_BACK_MAX && roster.isBack(returned)) {
-                handedBack++;
-                log.info("leadership handed back group={} to={}", group.id(), returned);
-                group.transferLeadership(returned);
-                continue;
-            }
-            @Nullable MemberChange change = Placement.next(status.members(), roster);
-            boolean isNew = status.members().learners().isEmpty();
-            if (change == null || (isNew && filling >= config.fillingMax())) {
-                continue;
-            }
-            filling += isNew ? 1 : 0;
-            change(group, status.term(), change);
+        if (store.isDiskFull()) {
+            heirs(roster, 0)
+                    .forEach((group, heir) -> {
+                        log.info(
+                                "disk full, leadership handed over group={} to={}",
+                                group.id(),
+                                heir);
+                        group.handOver(heir);
+                    });
+        } else {
+            handBack(groups, roster);
         }
     }
 
-    private void handOver(RaftGroup group, Roster roster) {
-        GroupStatus status = group.status();
-        if (status.leading()) {
-            @Nullable NodeId heir =
-                    Placement.heir(status.members(), roster, env.node(), group.id());
+    private Greeting.Stats count(List<? extends LocalGroup> groups) {
+        int replicas = 0;
+        int leaders = 0;
+        long load = 0;
+        for (LocalGroup group : groups) {
+            GroupStatus status = group.status();
+            replicas += status.members().isEmpty() ? 0 : 1;
+            leaders += status.leading() ? 1 : 0;
+            load += meter.loadOf(group.id());
+        }
+        LocalGroup oracle = store.group(GroupId.ORACLE);
+        boolean votesInOracle = oracle != null && oracle.status().voters().contains(env.node());
+        boolean hasSpareRoom = env.disk().freeBytes() >= SPARE_BYTES_MIN;
+        return new Greeting.Stats(
+                replicas, leaders, load, votesInOracle, !store.isDiskFull(), hasSpareRoom, false);
+    }
+
+    /// The groups that are led here and can be led elsewhere.
+    private Map<LocalGroup, NodeId> heirs(Roster roster, int attempt) {
+        Map<LocalGroup, NodeId> heirs = new LinkedHashMap<>();
+        for (LocalGroup group : store.groups()) {
+            GroupStatus status = group.status();
+            NodeId heir =
+                    status.leading()
+                            ? roster.heir(
+                                    status.members(), env.node(), group.id().value() + attempt)
+                            : null;
             if (heir != null) {
-                log.info("disk full, leadership handed over group={} to={}", group.id(), heir);
-                group.transferLeadership(heir);
+                heirs.put(group, heir);
             }
+        }
+        return heirs;
+    }
+
+    private void handBack(List<? extends LocalGroup> groups, Roster roster) {
+        int handedBack = 0;
+        for (LocalGroup group : groups) {
+            GroupStatus status = group.status();
+            NodeId returned = status.leading() ? status.returned() : null;
+            if (returned != null && handedBack < HANDED_BACK_MAX && roster.isBack(returned)) {
+                handedBack++;
+                log.info("leadership handed back group={} to={}", group.id(), returned);
+                group.handOver(returned);
+            }
+        }
+    }
+
+    private StoreReport report() {
+        List<GroupReport> led = new ArrayList<>();
+        List<GroupId> followed = new ArrayList<>();
+        TreeSet<NodeId> peers = new TreeSet<>();
+        for (LocalGroup group : store.groups()) {
+            GroupStatus status = group.status();
+            GroupId id = group.id();
+            if (status.leading()) {
+                led.add(
+                        new GroupReport(
+                                id,
+                                env.node(),
+                                status.term(),
+                                status.members(),
+                                group.keys(),
+                                meter.loadOf(id),
+                                meter.isSettled(id)));
+            } else if (!status.members().isEmpty()) {
+                followed.add(id);
+            }
+            peers.addAll(status.members().all());
+            LocalGroup.TransferRequest request = group.lastTransferRequest();
+            if (request != null) {
+                transferRequests.put(id, request);
+            }
+        }
+        return new StoreReport(env.node(), led, followed, pins(), List.copyOf(peers));
+    }
+
+    private List<StoreReport.Pin> pins() {
+        List<StoreReport.Pin> pins = new ArrayList<>();
+        transferRequests.forEach((group, request) -> {
+            long ageMillis = (env.clock().nanos() - request.atNanos()) / NANOS_PER_MILLI;
+            if (ageMillis < PIN_MILLIS) {
+                pins.add(new StoreReport.Pin(group, request.target(), ageMillis));
+            } else {
+                transferRequests.remove(group, request);
+            }
+        });
+        return pins;
+    }
+
+    /// Does not wait: the outcome shows in a later report.
+    private void execute(Operator operator) {
+        LocalGroup group = store.group(operator.group());
+        if (group == null) {
+            return;
+        }
+        GroupStatus status = group.status();
+        if (!status.leading()
+                || status.term() != operator.term()
+                || !status.members().equals(operator.members())) {
+            return;
+        }
+        switch (operator.step()) {
+            case Operator.ChangeMembers(MemberChange change) ->
+                    group.changeMembers(operator.term(), change)
+                            .whenDone(outcome -> {
+                                if (outcome instanceof ProposeResult.Applied) {
+                                    changes.increment();
+                                    log.info(
+                                            "members changed group={} change={}",
+                                            group.id(),
+                                            change);
+                                }
+                            });
+            case Operator.TransferLeader(NodeId target) -> {
+                transfers.increment();
+                log.info("leadership transferred group={} to={}", group.id(), target);
+                group.handOver(target);
+            }
+            case Operator.Evict(NodeId node) -> group.evict(node);
         }
     }
 
     private long countVoting() {
-        return groups.get().stream()
+        return store.groups().stream()
                 .filter(group -> group.status().voters().contains(env.node()))
                 .count();
-    }
-
-    private void change(RaftGroup group, long term, MemberChange change) {
-        Promise<ProposeResult> result = group.changeMembers(term, change);
-        underWay.put(group.id(), result);
-        result.whenDone(outcome -> {
-            if (outcome instanceof ProposeResult.Applied) {
-                changes.increment();
-                log.info("members changed group={} change={}", group.id(), change);
-            }
-        });
     }
 }

@@ -1,59 +1,60 @@
 package io.quorate.raftstore.placement;
 
 import io.quorate.common.env.NodeId;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.Optional;
+import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import java.util.List;
 import java.util.SortedMap;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// The nodes of the cluster as one of them sees the others at one moment.
-///
-/// @param wantedVoters how many voters a group should have
-record Roster(int wantedVoters, SortedMap<NodeId, Sight> nodes) {
+/// The members of the cluster as one of them sees them at one moment.
+record Roster(SortedMap<NodeId, Sight> nodes) {
 
     /// @param isSteady whether it has answered for a while, without a miss
-    /// @param replicas how many groups the node is known to hold
-    /// @param hasRoom whether its disk takes anything new
-    record Sight(Presence presence, boolean isSteady, int replicas, boolean hasRoom) {
+    record Sight(NodeRecord record, Liveness liveness, boolean isSteady, Greeting.Stats stats) {
+        boolean isLive() {
+            return liveness == Liveness.LIVE;
+        }
+
+        boolean canLead() {
+            return isLive() && stats.hasRoom() && !stats.isStopping();
+        }
+
+        /// Whether the node may be given replicas and leaders.
         boolean isUsable() {
-            return presence == Presence.THERE && hasRoom;
+            return canLead() && record.state() == NodeRecord.State.ACTIVE;
         }
     }
 
-    enum Presence {
-        /// Answered lately.
-        THERE,
-        /// Silent, but not for long enough to be given up.
-        SILENT,
-        /// Silent for so long that it is not waited for.
-        GONE
-    }
-
-    /// A node that the cluster does not count any more has left for good.
-    Presence presenceOf(NodeId node) {
+    /// A node that is no member counts as dead.
+    Sight sightOf(NodeId node) {
         Sight sight = nodes.get(node);
-        return sight == null ? Presence.GONE : sight.presence();
-    }
-
-    /// Whether the node is there and its disk has room.
-    boolean isUsable(NodeId node) {
-        Sight sight = nodes.get(node);
-        return sight != null && sight.isUsable();
+        return sight != null
+                ? sight
+                : new Sight(
+                        NodeRecord.of(node, "", "").withState(NodeRecord.State.REMOVED),
+                        Liveness.DEAD,
+                        false,
+                        Greeting.Stats.EMPTY);
     }
 
     /// Whether a node that was lost can be counted on again.
     boolean isBack(NodeId node) {
-        Sight sight = nodes.get(node);
-        return sight != null && sight.isUsable() && sight.isSteady();
+        Sight sight = sightOf(node);
+        return sight.isUsable() && sight.isSteady();
     }
 
-    /// Of the usable nodes that `isFree` accepts, the one with the fewest replicas.
-    Optional<NodeId> spare(Predicate<NodeId> isFree) {
-        return nodes.entrySet().stream()
-                .filter(each -> each.getValue().isUsable())
-                .filter(each -> isFree.test(each.getKey()))
-                .min(Comparator.comparingInt(each -> each.getValue().replicas()))
-                .map(Map.Entry::getKey);
+    /// The voter that leads a group instead of `leader`; null if none can. The choice varies with `salt`.
+    @Nullable NodeId heir(Membership members, NodeId leader, long salt) {
+        List<NodeId> able =
+                members.voters().stream()
+                        .filter(voter -> !voter.equals(leader) && sightOf(voter).canLead())
+                        .toList();
+        List<NodeId> staying = able.stream().filter(voter -> sightOf(voter).isUsable()).toList();
+        List<NodeId> heirs = staying.isEmpty() ? able : staying;
+        // The ids of groups may all be even.
+        int hash = Long.toString(salt).hashCode();
+        return heirs.isEmpty() ? null : heirs.get(Math.floorMod(hash, heirs.size()));
     }
 }

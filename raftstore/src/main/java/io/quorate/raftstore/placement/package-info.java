@@ -1,10 +1,13 @@
-/// Who should be a member of which group: [Placement] decides, [PlacementLoop] sees to it, for all
-/// groups of a store alike.
+/// Which nodes hold and lead each group.
 ///
-/// How a node that lost a replica, or its whole disk, is made whole: it joins its groups as somebody
-/// who knows nothing, and says so to their leaders; a leader takes it out of the group, since what it
-/// once acknowledged must not be counted on; the group now lacks a voter, and the placement loop of the
-/// leader's store adds the node again, as a learner, and makes it a voter when it is filled.
+/// Every store exchanges heartbeats with all others ([NodeWatch]) and runs a [PlacementLoop]. The store that leads the
+/// oracle's group is also the [Coordinator]: each round it collects the groups that the stores lead, asks the pure
+/// [Scheduler] for operators, and sends each to its group's leader. An [Operator] is one step, valid only for the term
+/// and members that were reported. Nothing is remembered between rounds, so a lost operator, a split or a new
+/// coordinator needs no recovery.
+///
+/// A node that lost a replica tells the group's leader, which removes it, because its acknowledgements no longer count.
+/// The group then lacks a voter, and the scheduler adds one.
 @NullMarked
 package io.quorate.raftstore.placement;
 

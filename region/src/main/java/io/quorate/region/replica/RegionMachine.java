@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.api.CommittedEntry;
+import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
@@ -178,6 +179,12 @@ final class RegionMachine implements StateMachine {
     @Override
     public @Nullable Membership members() {
         return members;
+    }
+
+    @Override
+    public KeySpan keys() {
+        KeyRange range = descriptor.range();
+        return new KeySpan(range.start(), range.end());
     }
 
     @Override

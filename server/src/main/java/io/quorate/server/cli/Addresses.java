@@ -1,6 +1,7 @@
 package io.quorate.server.cli;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,6 +28,24 @@ final class Addresses {
         }
         return InetSocketAddress.createUnresolved(
                 parts.group(1), port("the port of " + text, Integer.parseInt(parts.group(2))));
+    }
+
+    static String text(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /// Where a node reaches the other members. An address in `--peers` goes before the one in the map.
+    static Map<NodeId, InetSocketAddress> ofOthers(
+            NodeId self, ClusterMap map, Map<NodeId, InetSocketAddress> peers) {
+        Map<NodeId, InetSocketAddress> others = new TreeMap<>(peers);
+        map.nodes()
+                .forEach((id, node) -> {
+                    if (node.isMember() && !node.address().isEmpty()) {
+                        others.putIfAbsent(id, parse(node.address()));
+                    }
+                });
+        others.keySet().removeIf(id -> id.equals(self) || map.isRemoved(id));
+        return others;
     }
 
     static int port(String what, int port) {

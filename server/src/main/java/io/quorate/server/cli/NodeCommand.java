@@ -12,9 +12,9 @@ import io.quorate.server.node.StorageConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
 /// `quorate node`: one node of a cluster of processes.
 @Command(
         name = "node",
-        description = "Runs one node; as many as --peers names make a cluster.",
+        description =
+                "Runs one node: of a new cluster with --peers, or of a running one with --join.",
         mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
@@ -35,8 +36,12 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
     @Mixin private StorageOptions storage = new StorageOptions();
 
-    @Option(names = "--id", paramLabel = "N", required = true, description = "its number")
-    private int id;
+    @Option(
+            names = "--id",
+            paramLabel = "N",
+            description =
+                    "its number: with --peers, or with --join to rebuild a node that lost its data")
+    private @Nullable Integer id;
 
     @Option(
             names = "--data",
@@ -55,9 +60,29 @@ final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--peers",
             paramLabel = "1=HOST:PORT,…",
-            required = true,
-            description = "all nodes of the cluster, this one too; the same on each")
-    private String peers = "";
+            description = "the first nodes of the cluster, this one too; the same on each")
+    private @Nullable String peers;
+
+    @Option(
+            names = "--join",
+            paramLabel = "HOST:PORT",
+            split = ",",
+            description = "the --listen address of any running node")
+    private List<String> join = new ArrayList<>();
+
+    @Option(
+            names = "--advertise",
+            paramLabel = "HOST:PORT",
+            description =
+                    "where the other nodes reach it (default: its entry in --peers, or --listen)")
+    private @Nullable String advertise;
+
+    @Option(
+            names = "--zone",
+            paramLabel = "NAME",
+            description =
+                    "its failure domain; replicas are spread over zones (default: the one it had)")
+    private @Nullable String zone;
 
     @Option(
             names = "--pg-host",
@@ -90,16 +115,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (id < 1) {
-            throw new IllegalStateException("--id is 1 or more, not " + id);
-        }
-        NodeId self = new NodeId(id);
-        Map<NodeId, InetSocketAddress> all = Addresses.parsePeers(peers);
-        if (!all.containsKey(self)) {
-            throw new IllegalStateException("--peers does not name node " + id);
-        }
-        Map<NodeId, InetSocketAddress> others = new TreeMap<>(all);
-        others.remove(self);
+        Map<NodeId, InetSocketAddress> named = namedPeers();
         long clusterId = Addresses.clusterId(cluster);
         NodeFaults faults = faults();
         int connectionsMax = connections.connectionsMax();
@@ -113,34 +129,90 @@ final class NodeCommand implements Callable<Integer> {
         if (pgPort != 0 && pgAddress.equals(peerAddress)) {
             throw new IllegalStateException("--listen and --pg-port need different ports");
         }
+        NodeIdentity.Flags flags = flags(named, peerAddress);
         if (fault != null) {
             FaultInjectionMarker.require(data);
         }
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
-        TcpNetwork network = new TcpNetwork(self, networkId, peerAddress, others);
+        NodeIdentity.Found found = new NodeIdentity(data.toAbsolutePath(), networkId, flags).find();
+        NodeId self = found.self().id();
+        TcpNetwork network = new TcpNetwork(self, networkId, peerAddress, Map.of());
+        found.directory().subscribe(map -> network.setPeers(Addresses.ofOthers(self, map, named)));
         MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, new Running());
         network.attach(env);
-        CountDownLatch waiting = Running.announceWait(peers);
+        CountDownLatch waiting = Running.announceWait(found.directory().members().toString());
         QuorateNode node =
                 new QuorateNode(
                         env,
                         clusterId,
-                        List.copyOf(all.keySet()),
+                        found.self(),
+                        found.directory(),
                         faults,
                         SharedHeap.of(1),
                         connectionsMax,
                         storageConfig);
+        node.whenExpelled(why -> {
+            boolean isDone = waiting.getCount() == 0 && found.directory().map().isRemoved(self);
+            Running.exit(why, isDone ? 0 : 1);
+        });
         node.listen(pgAddress);
         InetAddress host = pgAddress.getAddress();
         Running.awaitAnswer(
                 host.isAnyLocalAddress() ? "127.0.0.1" : host.getHostAddress(), node.port());
         waiting.countDown();
-        report(node);
-        return Running.untilStopped(() -> {
-            node.close();
-            network.close();
-        });
+        return Running.untilStopped(
+                () -> report(node),
+                () -> {
+                    node.resign();
+                    node.close();
+                    network.close();
+                });
+    }
+
+    private Map<NodeId, InetSocketAddress> namedPeers() {
+        Integer number = id;
+        if (number != null && number < 1) {
+            throw new IllegalStateException("--id is 1 or more, not " + number);
+        }
+        if (peers == null) {
+            return Map.of();
+        }
+        if (!join.isEmpty()) {
+            throw new IllegalStateException(
+                    "give --peers for a new cluster or --join for a running one, not both");
+        }
+        if (number == null) {
+            throw new IllegalStateException(
+                    "--peers needs --id, to say which of them this node is");
+        }
+        Map<NodeId, InetSocketAddress> named = Addresses.parsePeers(peers);
+        if (!named.containsKey(new NodeId(number))) {
+            throw new IllegalStateException("--peers does not name node " + number);
+        }
+        return named;
+    }
+
+    private NodeIdentity.Flags flags(
+            Map<NodeId, InetSocketAddress> named, InetSocketAddress bound) {
+        NodeId self = id == null ? null : new NodeId(id);
+        InetSocketAddress own = self == null ? null : named.get(self);
+        if (advertise != null) {
+            own = Addresses.parse(advertise);
+        } else if (own == null) {
+            if (bound.getAddress().isAnyLocalAddress() || bound.getPort() == 0) {
+                throw new IllegalStateException(
+                        "other nodes cannot connect to " + listen + "; give --advertise HOST:PORT");
+            }
+            own = Addresses.parse(listen);
+        }
+        List<InetSocketAddress> seeds =
+                new ArrayList<>(join.stream().map(Addresses::parse).toList());
+        if (seeds.removeIf(own::equals) && seeds.isEmpty()) {
+            throw new IllegalStateException(
+                    "--join names this node itself; give the address of a running node");
+        }
+        return new NodeIdentity.Flags(self, Addresses.text(own), zone, named, seeds);
     }
 
     private NodeFaults faults() {
@@ -152,7 +224,9 @@ final class NodeCommand implements Callable<Integer> {
             throw new IllegalStateException("picocli gives every command its spec");
         }
         var out = spec.commandLine().getOut();
-        out.printf("Quorate node %d serves PostgreSQL clients at %s:%d%n", id, pgHost, node.port());
+        out.printf(
+                "Quorate node %d serves PostgreSQL clients at %s:%d%n",
+                node.id().value(), pgHost, node.port());
         out.flush();
     }
 }

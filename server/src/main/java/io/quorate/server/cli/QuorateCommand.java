@@ -16,6 +16,8 @@ import picocli.CommandLine.Command;
         subcommands = {
             StartCommand.class,
             NodeCommand.class,
+            StatusCommand.class,
+            DecommissionCommand.class,
             DemoCommand.class,
             SltCommand.class,
             RehearseCommand.class,

@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.common.env.MachineEnv.Halt;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -78,8 +79,16 @@ final class Running implements Halt {
         return ready;
     }
 
+    /// Says why the node ends, and closes it as a termination signal would.
+    static void exit(QuorateException why, int status) {
+        System.err.println("quorate: " + FailureReport.sentence(why));
+        Thread.ofPlatform().name("exit").start(() -> System.exit(status));
+    }
+
     /// Blocks until Ctrl-C or a termination signal, then closes.
-    static int untilStopped(AutoCloseable running) {
+    ///
+    /// @param ready run as soon as a signal would be handled
+    static int untilStopped(Runnable ready, AutoCloseable running) {
         CountDownLatch closed = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -93,6 +102,7 @@ final class Running implements Halt {
                                     }
                                     closed.countDown();
                                 }));
+        ready.run();
         try {
             closed.await();
         } catch (InterruptedException e) {

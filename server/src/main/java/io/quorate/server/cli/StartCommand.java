@@ -80,8 +80,7 @@ final class StartCommand implements Callable<Integer> {
             cluster.close();
             throw failed;
         }
-        report(ports);
-        return Running.untilStopped(cluster);
+        return Running.untilStopped(() -> report(ports), cluster);
     }
 
     private void checkPorts() {
@@ -106,11 +105,19 @@ final class StartCommand implements Callable<Integer> {
             String problem =
                     "%s holds a cluster of %d nodes; start it with --nodes %d"
                             .formatted(data, stored, stored);
-            if (2 * nodes <= Math.min(stored, PlacementConfig.STANDARD.replicas())) {
+            if (2 * nodes <= Math.min(stored, PlacementConfig.STANDARD.replicas())
+                    || membersLeftOut() > 1) {
                 throw new IllegalStateException(problem);
             }
             LoggerFactory.getLogger(StartCommand.class).warn("{}", problem);
         }
+    }
+
+    /// Any two nodes may hold the majority of a region.
+    private long membersLeftOut() {
+        return LocalCluster.storedMap(data.toAbsolutePath(), nodes).members().stream()
+                .filter(node -> node.value() > nodes)
+                .count();
     }
 
     private void report(List<Integer> ports) {

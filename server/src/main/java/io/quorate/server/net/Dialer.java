@@ -9,7 +9,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.quorate.common.bytes.ByteSlice;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -79,7 +78,6 @@ final class Dialer implements AutoCloseable {
 
     private ChannelFuture connect(InetSocketAddress address, FrameHandler handler)
             throws UnknownHostException {
-        Frame ping = new Frame.Call(Frame.NO_CALL, "ping", ByteSlice.EMPTY);
         return bootstrap
                 .clone()
                 .handler(
@@ -88,7 +86,7 @@ final class Dialer implements AutoCloseable {
                             protected void initChannel(SocketChannel channel) {
                                 channel.pipeline()
                                         .addLast(
-                                                new Heartbeat(ping, heartbeat),
+                                                new Heartbeat(Frame.ping(), heartbeat),
                                                 TcpNetwork.framing(),
                                                 handler);
                             }

@@ -15,6 +15,9 @@ sealed interface Frame {
     /// A call id that no call has. Heartbeats use it.
     long NO_CALL = 0;
 
+    /// In a hello, the node of a [GuestCall].
+    int GUEST = 0;
+
     /// The first frame of a connection. Later releases may append fields, which are ignored.
     ///
     /// @param target the node that the sender means to reach; 0 if it does not say
@@ -40,6 +43,11 @@ sealed interface Frame {
             out.putVarLong(callId);
             return new Message(GIVEN_UP, out.intoSlice());
         }
+    }
+
+    /// The heartbeat of the side that opened a connection.
+    static Frame ping() {
+        return new Call(NO_CALL, "ping", ByteSlice.EMPTY);
     }
 
     /// The bytes that follow those of [#head].

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// This node's connection to another, opened when it is needed and again after it broke.
 final class Peer {
     private static final Logger log = LoggerFactory.getLogger(Peer.class);
-    private static final Link CLOSED = new Link(null, "this node's network is closed", Map.of());
+    private static final Link CLOSED = new Link(null, "the connection was given up", Map.of());
 
     private final NodeId id;
     private final InetSocketAddress address;
@@ -48,6 +48,10 @@ final class Peer {
         this.address = address;
         this.dialer = dialer;
         this.hello = hello;
+    }
+
+    InetSocketAddress address() {
+        return address;
     }
 
     CallResult<ByteSlice> call(Env env, String service, ByteSlice request, long timeoutNanos) {

@@ -27,9 +27,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private final long clusterId;
     private final EventLoopGroup loops =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final Map<NodeId, Peer> peers = new TreeMap<>();
+    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+    private final ReentrantLock changingPeers = new ReentrantLock();
+    private boolean closed; // guarded by changingPeers
     private final Map<String, Served<?, ?>> served = new ConcurrentHashMap<>();
     private final Map<String, Listened<?>> listened = new ConcurrentHashMap<>();
     private final Channel listener;
@@ -92,7 +94,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         this.node = node;
         this.clusterId = clusterId;
         dialer = new Dialer(loops, resolver, heartbeat);
-        others.forEach((id, at) -> peers.put(id, new Peer(id, at, dialer, hello(id))));
+        setPeers(others);
         Frame pong = new Frame.Reply(Frame.NO_CALL, ByteSlice.EMPTY);
         try {
             listener =
@@ -127,6 +129,25 @@ public final class TcpNetwork implements Network, AutoCloseable {
     /// Gives it the environment it is part of. Must come before the first call.
     public void attach(Env nodeEnv) {
         env = nodeEnv;
+    }
+
+    /// Replaces the addresses of the other nodes. Connections to nodes that are gone or have moved are closed.
+    public void setPeers(Map<NodeId, InetSocketAddress> others) {
+        changingPeers.lock();
+        try {
+            peers.forEach((id, peer) -> {
+                if (!peer.address().equals(others.get(id))) {
+                    peers.remove(id);
+                    peer.close();
+                }
+            });
+            if (!closed) {
+                others.forEach((id, at) ->
+                        peers.computeIfAbsent(id, _ -> new Peer(id, at, dialer, hello(id))));
+            }
+        } finally {
+            changingPeers.unlock();
+        }
     }
 
     public int port() {
@@ -182,7 +203,13 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
         listener.close().syncUninterruptibly();
         accepted.close().syncUninterruptibly();
-        peers.values().forEach(Peer::close);
+        changingPeers.lock();
+        try {
+            closed = true;
+            setPeers(Map.of());
+        } finally {
+            changingPeers.unlock();
+        }
         dialer.close();
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
@@ -280,17 +307,21 @@ public final class TcpNetwork implements Network, AutoCloseable {
             if (!(frame instanceof Frame.Hello hello)) {
                 refuse(channel, "a connection begins with a greeting");
             } else if (hello.clusterId() != clusterId) {
-                refuse(channel, "n" + hello.node() + " is of another cluster; check --cluster");
+                refuse(channel, sender(hello) + " is of another cluster; check --cluster");
             } else if (!hello.versions().overlaps(VersionRange.SUPPORTED)) {
                 refuse(channel, incompatibility(hello));
             } else if (hello.target() != 0 && hello.target() != node.value()) {
                 refuse(
                         channel,
-                        "n%d expects n%d here, but this is %s; check --peers"
-                                .formatted(hello.node(), hello.target(), node));
+                        "%s expects n%d here, but this is %s; check --peers"
+                                .formatted(sender(hello), hello.target(), node));
             } else {
-                from = new NodeId(hello.node());
+                from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
             }
+        }
+
+        private static String sender(Frame.Hello hello) {
+            return hello.node() == Frame.GUEST ? "the starting node" : "n" + hello.node();
         }
 
         private String incompatibility(Frame.Hello hello) {

@@ -1,5 +1,6 @@
 package io.quorate.server.node;
 
+import io.quorate.common.env.MachineDisk;
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.MachineEnv.Halt;
 import io.quorate.common.env.NodeId;
@@ -7,6 +8,8 @@ import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.env.Turns;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.server.net.LocalHub;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -24,7 +27,7 @@ public final class LocalCluster implements AutoCloseable {
     private final LocalHub hub = new LocalHub();
     private final List<QuorateNode> nodes = new ArrayList<>();
 
-    /// Opens `count` nodes. One that halts is cut off from the others at once, as if its process had
+    /// Opens `count` nodes, less those that were decommissioned. One that halts is cut off from the others at once, as if its process had
     /// ended: what it still does for its transactions must not keep their locks alive.
     public static LocalCluster start(
             int count, Path directory, long clusterId, NodeFaults faults, Halt onHalt) {
@@ -74,6 +77,19 @@ public final class LocalCluster implements AutoCloseable {
         return cluster;
     }
 
+    /// The newest cluster map that the first `count` nodes have stored.
+    public static ClusterMap storedMap(Path directory, int count) {
+        ClusterMap newest = ClusterMap.EMPTY;
+        for (int number = 1; number <= count; number++) {
+            NodeDirectory.Stored stored =
+                    NodeDirectory.read(new MachineDisk(directory.resolve("n" + number)));
+            if (stored != null && stored.map().revision() > newest.revision()) {
+                newest = stored.map();
+            }
+        }
+        return newest;
+    }
+
     private LocalCluster() {}
 
     private void open(
@@ -88,7 +104,8 @@ public final class LocalCluster implements AutoCloseable {
         for (int number = 1; number <= count; number++) {
             ids.add(new NodeId(number));
         }
-        SharedHeap heap = SharedHeap.of(count);
+        ids.removeIf(storedMap(directory, count)::isRemoved);
+        SharedHeap heap = SharedHeap.of(ids.size());
         Turns turns = Turns.ofThisProcess();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         CompletionService<QuorateNode> opening = new ExecutorCompletionService<>(threads);
@@ -108,7 +125,7 @@ public final class LocalCluster implements AutoCloseable {
                     new QuorateNode(env, clusterId, ids, faults, heap, connectionsMax, storage));
         }
         threads.shutdown();
-        for (int opened = 0; opened < count; opened++) {
+        for (int opened = 0; opened < ids.size(); opened++) {
             nodes.add(next(opening));
         }
         nodes.sort(Comparator.comparing(QuorateNode::id));

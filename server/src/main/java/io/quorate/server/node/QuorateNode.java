@@ -1,12 +1,18 @@
 package io.quorate.server.node;
 
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
+import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.PgServer;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
@@ -16,6 +22,7 @@ import io.quorate.region.StorageEngines;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
+import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageCollection;
@@ -23,6 +30,8 @@ import io.quorate.txn.api.GarbageConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final String ENGINE_DIRECTORY = "kv";
+    private static final long RESIGN_NANOS = 5_000_000_000L;
+
+    /// A removed node serves this much longer, so that a client that watches the decommission there sees it end.
+    private static final long LINGER_NANOS = 3_000_000_000L;
 
     private final Env env;
     private final RaftStore raft;
@@ -38,7 +51,9 @@ public final class QuorateNode implements AutoCloseable {
     private final RegionStore regions;
     private final QuorateSql sql;
     private final GarbageCollection garbageCollection;
-    private volatile @Nullable PgServer pgServer;
+    private final NodeRegistry registry;
+    private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
+    private final Promise<QuorateException> expelled = new Promise<>();
 
     /// Opens the node's data and joins the cluster of `nodes`, of which it is one. Waits for others
     /// where the cluster is new or this node is. SQL is served from [#listen] on.
@@ -69,12 +84,36 @@ public final class QuorateNode implements AutoCloseable {
             SharedHeap heap,
             int connectionsMax,
             StorageConfig storage) {
+        this(
+                machine,
+                clusterId,
+                NodeRecord.of(machine.node(), "", ""),
+                NodeDirectory.open(machine.disk(), machine.node(), ClusterMap.ofIds(nodes)),
+                faults,
+                heap,
+                connectionsMax,
+                storage);
+    }
+
+    /// @param self this node as the cluster map is to record it
+    /// @param directory its members bootstrap the cluster, unless its map is a replicated one
+    public QuorateNode(
+            Env machine,
+            long clusterId,
+            NodeRecord self,
+            NodeDirectory directory,
+            NodeFaults faults,
+            SharedHeap heap,
+            int connectionsMax,
+            StorageConfig storage) {
         ClientLimits limits = new ClientLimits(heap.budget(), connectionsMax);
         PlacementConfig placement = PlacementConfig.STANDARD;
-        Founding founding = Founding.await(machine, nodes, placement.replicas());
+        machine.network().serve(JoinService.DESCRIBE, (_, _) -> directory.map());
+        Founding founding = Founding.await(machine, directory, placement.replicas());
         env = founding.env();
         raft = new RaftStore(env, RaftStoreConfig.standard(clusterId));
-        TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), nodes);
+        TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), directory);
+        registry = tso.registry();
         Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));
         boolean rebuilds =
                 tso.meta().nodes().size() > 1 && StorageEngines.setAsideIfCorrupt(engineDirectory);
@@ -90,11 +129,10 @@ public final class QuorateNode implements AutoCloseable {
                         QuorateSql.programs(heap.budget()));
         regions.bootstrap(rebuilds ? List.of() : founding.firstVoters());
         regions.start();
-        raft.keepMembers(nodes, placement);
         RegionRouter router =
                 regions.manage(
                         new RegionManagement(
-                                () -> nodes,
+                                directory::members,
                                 tso::leader,
                                 tso.meta()::allocateIds,
                                 storage.split()));
@@ -116,15 +154,21 @@ public final class QuorateNode implements AutoCloseable {
                         heap.nodes(),
                         Runtime.getRuntime().availableProcessors() / heap.nodes(),
                         limits);
+        raft.place(directory, placement, sql::replicaPolicy, registry::drained);
+        registry.register(self);
+        machine.network()
+                .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
         sql.start();
         garbageCollection =
-                transactions.collectGarbage(nodes, GarbageConfig.STANDARD, sql.graveyard());
+                transactions.collectGarbage(
+                        tso.meta()::currentNodes, GarbageConfig.STANDARD, sql.graveyard());
+        directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());
     }
 
     /// Begins to serve PostgreSQL clients. Throws [java.net.BindException] when the port is taken.
     public void listen(InetSocketAddress address) {
-        pgServer = PgServer.start(env, sql, address);
+        pgServer.set(PgServer.start(env, sql, address));
     }
 
     public NodeId id() {
@@ -133,11 +177,38 @@ public final class QuorateNode implements AutoCloseable {
 
     /// The PostgreSQL port.
     public int port() {
-        PgServer server = pgServer;
+        PgServer server = pgServer.get();
         if (server == null) {
             throw new IllegalStateException("a node has a port once it listens");
         }
         return server.port();
+    }
+
+    /// Tells the listener why, once the node has been removed from the cluster or its release is too old for it. By
+    /// then it serves no clients any more, and only remains to be closed.
+    public void whenExpelled(Consumer<QuorateException> listener) {
+        expelled.whenDone(listener);
+    }
+
+    /// Before [#close] while the other nodes go on: ends clients and hands over leadership, so that no region has to
+    /// wait for an election.
+    public void resign() {
+        endClients();
+        raft.resign(RESIGN_NANOS);
+    }
+
+    private void checkMembership(ClusterMap map) {
+        QuorateException refusal = map.refusal(env.node(), VersionRange.SUPPORTED);
+        if (refusal != null) {
+            env.tasks()
+                    .start(
+                            "expelled",
+                            () -> {
+                                env.tasks().sleepNanos(LINGER_NANOS);
+                                endClients();
+                                expelled.complete(refusal);
+                            });
+        }
     }
 
     Task startEndingClients() {
@@ -145,10 +216,9 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private void endClients() {
-        PgServer server = pgServer;
+        PgServer server = pgServer.getAndSet(null);
         if (server != null) {
             server.close();
-            pgServer = null;
         }
     }
 
@@ -156,6 +226,7 @@ public final class QuorateNode implements AutoCloseable {
     @Override
     public void close() {
         endClients();
+        registry.close();
         garbageCollection.close();
         sql.close();
         regions.close();

@@ -8,14 +8,19 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The sessions of all nodes. The number of a session tells its node.
 public final class ClusterSessions {
-    private static final int SESSIONS_PER_NODE = 1 << 24;
+    private static final int SESSIONS_PER_NODE = 1 << 20;
+
+    /// So many node ids fit into a positive process id; higher ones wrap around.
+    private static final int NODE_SLOTS = 1 << 11;
+
     private static final long CALL_NANOS = 1_000_000_000L;
 
     private final Env env;
-    private final List<NodeId> nodes;
+    private final Supplier<List<NodeId>> nodes;
 
     /// The sessions of one node. For any thread.
     public interface Own {
@@ -32,9 +37,9 @@ public final class ClusterSessions {
     }
 
     /// @param nodes all of the cluster
-    public ClusterSessions(Env env, List<NodeId> nodes, Own own) {
+    public ClusterSessions(Env env, Supplier<List<NodeId>> nodes, Own own) {
         this.env = env;
-        this.nodes = List.copyOf(nodes);
+        this.nodes = nodes;
         env.network()
                 .serve(
                         SessionWire.SERVICE,
@@ -58,13 +63,14 @@ public final class ClusterSessions {
     ///
     /// @param count how many the node had before
     public static int processId(NodeId node, int count) {
-        return node.value() * SESSIONS_PER_NODE + count % SESSIONS_PER_NODE;
+        return node.value() % NODE_SLOTS * SESSIONS_PER_NODE
+                + Math.floorMod(count, SESSIONS_PER_NODE);
     }
 
     /// Of all nodes that answer.
     public List<SessionActivity> all() {
         List<SessionActivity> all = new ArrayList<>();
-        for (NodeId node : nodes) {
+        for (NodeId node : nodes.get()) {
             if (ask(node, new SessionWire.Request.ListAll())
                     instanceof CallResult.Answered<SessionWire.Reply>(SessionWire.Reply reply)) {
                 all.addAll(reply.sessions());
@@ -90,8 +96,8 @@ public final class ClusterSessions {
 
     private boolean tell(int processId, SessionWire.Request request) {
         int number = processId / SESSIONS_PER_NODE;
-        for (NodeId node : nodes) {
-            if (node.value() == number) {
+        for (NodeId node : nodes.get()) {
+            if (node.value() % NODE_SLOTS == number) {
                 return switch (ask(node, request)) {
                     case CallResult.Answered<SessionWire.Reply>(SessionWire.Reply reply) ->
                             reply.isFound();
@@ -99,7 +105,9 @@ public final class ClusterSessions {
                             CallResult.NoAnswer<SessionWire.Reply> _ ->
                             throw new QuorateException(
                                     ErrorCode.CONNECTION_FAILURE,
-                                    "node " + number + ", which has that session, does not answer");
+                                    "node "
+                                            + node.value()
+                                            + ", which has that session, does not answer");
                 };
             }
         }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query of a materialised view; null for every other table
 /// @param partitioning how its rows are parted; null where they are not
 /// @param statistics what the planner knows of the rows; null if nothing
+/// @param replicas how many its rows are to have; 0 for the cluster's default
 public record TableDescriptor(
         long oid,
         String schema,
@@ -33,7 +34,8 @@ public record TableDescriptor(
         boolean writesBlocked,
         @Nullable MaterializedQuery query,
         @Nullable Partitioning partitioning,
-        @Nullable TableStatistics statistics)
+        @Nullable TableStatistics statistics,
+        int replicas)
         implements Relation {
 
     public TableDescriptor {

@@ -18,7 +18,7 @@ public final class TableDraft {
         this(
                 new TableDescriptor(
                         oid, schema, name, 0, List.of(), UNSET, List.of(), List.of(), List.of(), 0,
-                        false, null, null, null));
+                        false, null, null, null, 0));
     }
 
     TableDraft(TableDescriptor previous) {
@@ -88,6 +88,11 @@ public final class TableDraft {
 
     public TableDraft statistics(@Nullable TableStatistics newStatistics) {
         table.set(TableDescriptor::statistics).to(newStatistics);
+        return this;
+    }
+
+    public TableDraft replicas(int count) {
+        table.set(TableDescriptor::replicas).to(count);
         return this;
     }
 

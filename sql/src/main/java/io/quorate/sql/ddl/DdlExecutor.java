@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.region.RegionAdmin;
+import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
@@ -95,7 +96,9 @@ public final class DdlExecutor {
     public @Nullable TableDescriptor createTable(
             TableStatement.CreateTable statement, DdlSession session) {
         refuseUnsupported(statement);
-        StorageHints.accept(statement.storage(), statement.tablespace(), session);
+        StorageHints.accept(
+                TableReplicas.others(statement.storage()), statement.tablespace(), session);
+        int replicas = TableReplicas.set(statement.storage(), 0, meta);
         if (statement.persistence() == Persistence.UNLOGGED) {
             session.notice("01000", "every table is logged");
         }
@@ -113,7 +116,12 @@ public final class DdlExecutor {
             }
             throw new QuorateException(ErrorCode.DUPLICATE_TABLE, message);
         }
+        TableReplicas.refuseOfTemporary(schemaName, replicas);
         if (statement.partitionOf() != null) {
+            if (replicas > 0) {
+                throw DdlErrors.unsupported(
+                        "\"replicas\" of a single partition", statement.position());
+            }
             partitions.create(statement, schemaName, session);
             return null;
         }
@@ -151,6 +159,7 @@ public final class DdlExecutor {
                                         .map(column ->
                                                 StoredExpressions.bound(column, table, session))
                                         .toList())
+                        .replicas(replicas)
                         .checks(builder.buildChecks(table))
                         .foreignKeys(builder.buildReferences(table, changes.open()))
                         .build();

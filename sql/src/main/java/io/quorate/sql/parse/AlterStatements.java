@@ -10,6 +10,7 @@ import io.quorate.sql.parse.ast.ObjectStatement.DomainAction;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement.AlterTable;
+import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.lex.Token;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,20 @@ final class AlterStatements {
                     tokens.peek(1).is("mapping")
                             ? unsupported(position)
                             : grammar.roles.alter(position);
+            case "node" -> node(position);
             case "system" -> unsupported(position);
             default -> otherObject(position);
         };
+    }
+
+    private Statement node(int position) {
+        tokens.next();
+        int node = tokens.integer();
+        boolean decommission = tokens.acceptWord("decommission");
+        if (!decommission) {
+            tokens.expectWord("recommission");
+        }
+        return new UtilityStatement.AlterNode(node, decommission, position);
     }
 
     /// ALTER of a kind that Quorate knows by its words only.

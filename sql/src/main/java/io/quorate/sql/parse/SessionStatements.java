@@ -134,7 +134,10 @@ final class SessionStatements {
 
     Statement show() {
         int position = tokens.next().position();
-        return new SessionStatement.Show(settingNameOrAll(), position);
+        String name = settingNameOrAll();
+        return name.equals("nodes")
+                ? new SessionStatement.ShowNodes(position)
+                : new SessionStatement.Show(name, position);
     }
 
     SessionStatement.Reset reset() {

@@ -240,6 +240,7 @@ final class Cursors implements PortalOwner {
                 || utility instanceof Fetch
                 || utility instanceof UtilityStatement.CloseCursor
                 || utility instanceof UtilityStatement.Deallocate
+                || utility instanceof SessionStatement.ShowNodes
                 || utility instanceof SessionStatement.Show;
     }
 

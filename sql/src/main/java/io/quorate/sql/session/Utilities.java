@@ -32,6 +32,7 @@ final class Utilities {
     private final TransactionState transactions;
     private final SchemaStatements schemaStatements;
     private final IntegrityStatements integrity;
+    private final NodeStatements nodes;
     private final CopyStatements copies;
     private final Explanations explanations;
     private final CursorStatements cursors;
@@ -49,6 +50,7 @@ final class Utilities {
         this.transactions = transactions;
         schemaStatements = new SchemaStatements(session, services, transactions);
         integrity = new IntegrityStatements(session, services, transactions, schemaStatements);
+        nodes = new NodeStatements(services.meta(), transactions);
         copies = new CopyStatements(session, services, transactions);
         prepared = new PrepareStatements(session, schemaStatements);
         explanations = new Explanations(session, services, prepared);
@@ -82,6 +84,7 @@ final class Utilities {
     @Nullable List<OutputColumn> columnsOf(Statement statement) {
         return switch (statement) {
             case SessionStatement.Show show -> settings.showColumns(show.name());
+            case SessionStatement.ShowNodes _ -> NodeStatements.COLUMNS;
             case UtilityStatement.Explain explain ->
                     List.of(OutputColumn.computed("QUERY PLAN", Explanations.typeOf(explain)));
             case UtilityStatement.Execute execute -> prepared.columnsOf(execute);
@@ -139,6 +142,8 @@ final class Utilities {
             case UtilityStatement.Execute execute -> prepared.execute(execute);
             case UtilityStatement.Deallocate deallocate -> done(prepared.deallocate(deallocate));
             case UtilityStatement.Vacuum vacuum -> done(vacuum(vacuum));
+            case SessionStatement.ShowNodes _ -> nodes.show();
+            case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
             case UtilityStatement.DeclareCursor declare ->
                     done(cursors.declare(declare, handle.text(), handle.parameters(), values));

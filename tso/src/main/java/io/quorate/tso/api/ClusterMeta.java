@@ -2,6 +2,7 @@ package io.quorate.tso.api;
 
 import io.quorate.common.env.NodeId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What the cluster knows about itself, kept in the oracle's Raft group. Calls block, and throw
 /// CANNOT_CONNECT_NOW when the group has no leader for too long.
@@ -21,8 +22,19 @@ public interface ClusterMeta {
     /// This node uses no version below `version` any more.
     void releaseSchemaLeasesBelow(long version);
 
-    /// Every node of the cluster.
+    /// The members of the cluster, as far as this node has heard. They change while it runs.
     List<NodeId> nodes();
+
+    /// Null where the list of nodes is fixed.
+    default @Nullable ClusterNodes membership() {
+        return null;
+    }
+
+    /// The members of the cluster as of this call: any other node began its first transaction later.
+    default List<NodeId> currentNodes() {
+        ClusterNodes membership = membership();
+        return membership == null ? nodes() : membership.currentMap().members();
+    }
 
     /// The answer to a renewal.
     sealed interface SchemaLease {

@@ -2,6 +2,7 @@ package io.quorate.tso.meta;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeChange;
 
 /// One entry of the oracle's Raft log. Each is answered by the [MetaResult] named in its comment.
 public sealed interface MetaCommand {
@@ -21,4 +22,7 @@ public sealed interface MetaCommand {
 
     /// Answered by [MetaResult.Released].
     record ReleaseLeases(NodeId node, long belowVersion) implements MetaCommand {}
+
+    /// Answered by [MetaResult.NodesChanged].
+    record ChangeNodes(NodeChange change) implements MetaCommand {}
 }

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeChange;
 
 /// The bytes of a [MetaCommand] in the log: a version, the kind, the fields. Described in
 /// `docs/storage-format.md`.
@@ -42,6 +43,10 @@ public final class MetaCommands {
                 out.putVarInt(node.value());
                 out.putVarLong(belowVersion);
             }
+            case MetaCommand.ChangeNodes(NodeChange change) -> {
+                out.putByte(6);
+                change.write(out);
+            }
         }
         return out.toSlice();
     }
@@ -68,6 +73,7 @@ public final class MetaCommands {
                     case 5 ->
                             new MetaCommand.ReleaseLeases(
                                     new NodeId(in.getVarInt()), in.getVarLong());
+                    case 6 -> new MetaCommand.ChangeNodes(NodeChange.read(in));
                     default -> throw new CorruptBytes("no entry of the oracle has kind " + kind);
                 };
         in.expectEnd();

@@ -17,8 +17,8 @@ final class MetaFile {
     /// "QTSO".
     private static final int MAGIC = 0x5154_534f;
 
-    /// 2: the members of the group.
-    private static final int VERSION = 2;
+    /// 2: the members of the group. 3: the cluster map.
+    private static final int VERSION = 3;
 
     private final WholeFile file;
 
@@ -70,7 +70,7 @@ final class MetaFile {
         long index = in.getLong();
         long term = in.getLong();
         Membership members = version >= 2 && in.getBoolean() ? Membership.CODEC.read(in) : null;
-        Saved saved = new Saved(index, term, members, MetaState.read(in));
+        Saved saved = new Saved(index, term, members, MetaState.read(in, version >= 3));
         in.expectEnd();
         return saved;
     }

@@ -2,6 +2,7 @@ package io.quorate.tso.meta;
 
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
 
 /// What applying a [MetaCommand] gave.
@@ -18,6 +19,8 @@ public sealed interface MetaResult {
     record OldLeases(List<OldLease> leases) implements MetaResult {}
 
     record Released() implements MetaResult {}
+
+    record NodesChanged(NodeOutcome outcome) implements MetaResult {}
 
     /// The first entry of a leader's term, which says nothing.
     record Nothing() implements MetaResult {}

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// The oracle's state on its way to another replica: one piece, described in `docs/rpc.md`.
 record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
         implements SnapshotSource {
-    private static final int VERSION = 1;
+    /// 2: the cluster map. A snapshot of version 1 may still wait on disk to be installed.
+    private static final int VERSION = 2;
 
     static ByteSlice encode(MetaState state) {
         ByteWriter out = new ByteWriter();
@@ -28,10 +29,10 @@ record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
             }
             ByteReader in = new ByteReader(piece);
             int version = in.getByte();
-            if (version != VERSION) {
+            if (version < 1 || version > VERSION) {
                 throw new CorruptBytes("the oracle's state has version " + version);
             }
-            MetaState state = MetaState.read(in);
+            MetaState state = MetaState.read(in, version >= 2);
             in.expectEnd();
             return state;
         }

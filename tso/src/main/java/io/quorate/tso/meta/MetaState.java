@@ -4,8 +4,12 @@ import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeChange;
+import io.quorate.tso.nodes.NodeOutcome;
+import io.quorate.tso.nodes.NodeRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +28,12 @@ final class MetaState {
 
     /// End of the lease by node and schema version.
     private final SortedMap<NodeId, SortedMap<Long, Timestamp>> leases = new TreeMap<>();
+
+    private ClusterMap map = ClusterMap.EMPTY;
+
+    ClusterMap map() {
+        return map;
+    }
 
     long limitMillis() {
         return limitMillis;
@@ -49,6 +59,13 @@ final class MetaState {
             case MetaCommand.ReleaseLeases(NodeId node, long belowVersion) -> {
                 release(node, belowVersion);
                 yield new MetaResult.Released();
+            }
+            case MetaCommand.ChangeNodes(NodeChange change) -> {
+                NodeOutcome outcome = NodeRules.apply(map, change);
+                if (outcome instanceof NodeOutcome.Done done) {
+                    map = done.map();
+                }
+                yield new MetaResult.NodesChanged(outcome);
             }
         };
     }
@@ -98,9 +115,11 @@ final class MetaState {
                 out.putLong(until.value());
             });
         });
+        map.write(out);
     }
 
-    static MetaState read(ByteReader in) {
+    /// @param hasMap false for formats from before the cluster map
+    static MetaState read(ByteReader in, boolean hasMap) {
         MetaState state = new MetaState();
         state.limitMillis = in.getVarLong();
         state.nextId = in.getVarLong();
@@ -113,6 +132,9 @@ final class MetaState {
             for (int j = 0; j < count; j++) {
                 held.put(in.getVarLong(), new Timestamp(in.getLong()));
             }
+        }
+        if (hasMap) {
+            state.map = ClusterMap.read(in);
         }
         return state;
     }

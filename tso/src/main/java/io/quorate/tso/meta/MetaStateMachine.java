@@ -3,6 +3,7 @@ package io.quorate.tso.meta;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Disk;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.CommittedEntry;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.Role;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,7 @@ public final class MetaStateMachine implements StateMachine {
 
     private final MetaFile file;
     private final RoleListener listener;
+    private final Consumer<ClusterMap> maps;
     private MetaState state;
     private long appliedIndex;
     private long appliedTerm;
@@ -44,7 +47,10 @@ public final class MetaStateMachine implements StateMachine {
     }
 
     /// Loads what was saved. Throws where the file is damaged.
-    public MetaStateMachine(Disk disk, RoleListener listener) {
+    ///
+    /// @param maps told the cluster map whenever it may have changed, before any result is
+    public MetaStateMachine(Disk disk, RoleListener listener, Consumer<ClusterMap> maps) {
+        this.maps = maps;
         this.file = new MetaFile(disk);
         this.listener = listener;
         MetaFile.Saved saved;
@@ -62,6 +68,7 @@ public final class MetaStateMachine implements StateMachine {
             members = saved.members();
             durableIndex = saved.index();
             triedIndex = saved.index();
+            maps.accept(state.map());
         }
     }
 
@@ -100,6 +107,7 @@ public final class MetaStateMachine implements StateMachine {
                 members = entry.members();
             }
         }
+        maps.accept(state.map());
         if (appliedIndex - triedIndex >= SAVE_ENTRIES) {
             trySave();
         }
@@ -159,6 +167,7 @@ public final class MetaStateMachine implements StateMachine {
     @Override
     public void install(SnapshotSource snapshot) {
         state = MetaSnapshot.decode(snapshot);
+        maps.accept(state.map());
         appliedIndex = snapshot.index();
         appliedTerm = snapshot.term();
         members = snapshot.members();

@@ -1,4 +1,4 @@
-/// What the oracle's Raft group replicates: the timestamp limit, ids and schema leases.
+/// What the oracle's Raft group replicates: the timestamp limit, ids, schema leases and the cluster map.
 @NullMarked
 package io.quorate.tso.meta;
 

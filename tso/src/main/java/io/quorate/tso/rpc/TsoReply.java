@@ -1,8 +1,10 @@
 package io.quorate.tso.rpc;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,10 @@ public sealed interface TsoReply {
     record OldLeases(List<OldLease> leases) implements TsoReply {}
 
     record Released() implements TsoReply {}
+
+    record NodesChanged(NodeOutcome outcome) implements TsoReply {}
+
+    record CurrentMap(ClusterMap map) implements TsoReply {}
 
     /// The asked node does not lead; `leader` does, as far as it knows.
     record NotLeader(@Nullable NodeId leader) implements TsoReply {}

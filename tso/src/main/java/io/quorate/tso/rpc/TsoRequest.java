@@ -1,6 +1,7 @@
 package io.quorate.tso.rpc;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.nodes.NodeChange;
 
 /// What a node asks the oracle's leader. All may be asked again when no answer came: at worst
 /// timestamps and ids are left out.
@@ -20,4 +21,10 @@ public sealed interface TsoRequest {
 
     /// Answered by [TsoReply.Released].
     record ReleaseSchemaLeases(NodeId node, long belowVersion) implements TsoRequest {}
+
+    /// Answered by [TsoReply.NodesChanged].
+    record ChangeNodes(NodeChange change) implements TsoRequest {}
+
+    /// Answered by [TsoReply.CurrentMap].
+    record ReadMap() implements TsoRequest {}
 }

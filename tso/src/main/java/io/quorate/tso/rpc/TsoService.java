@@ -6,8 +6,11 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeChange;
+import io.quorate.tso.nodes.NodeOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,11 @@ public final class TsoService {
                     out.putVarInt(node.value());
                     out.putVarLong(belowVersion);
                 }
+                case TsoRequest.ChangeNodes(NodeChange change) -> {
+                    out.putByte(6);
+                    change.write(out);
+                }
+                case TsoRequest.ReadMap() -> out.putByte(7);
             }
         }
 
@@ -62,6 +70,8 @@ public final class TsoService {
                 case 3 -> new TsoRequest.RenewSchemaLease(readNode(in), in.getVarLong());
                 case 4 -> new TsoRequest.RaiseMinimumSchemaVersion(in.getVarLong());
                 case 5 -> new TsoRequest.ReleaseSchemaLeases(readNode(in), in.getVarLong());
+                case 6 -> new TsoRequest.ChangeNodes(NodeChange.read(in));
+                case 7 -> new TsoRequest.ReadMap();
                 default -> throw new CorruptBytes("no request to the oracle has kind " + kind);
             };
         }
@@ -103,6 +113,20 @@ public final class TsoService {
                     out.putByte(8);
                     out.putString(why);
                 }
+                case TsoReply.NodesChanged(NodeOutcome.Done(ClusterMap map, NodeId node)) -> {
+                    out.putByte(9);
+                    map.write(out);
+                    out.putVarInt(node.value());
+                }
+                case TsoReply.NodesChanged(NodeOutcome.Refused(String message, String hint)) -> {
+                    out.putByte(10);
+                    out.putString(message);
+                    out.putString(hint);
+                }
+                case TsoReply.CurrentMap(ClusterMap map) -> {
+                    out.putByte(11);
+                    map.write(out);
+                }
             }
         }
 
@@ -119,6 +143,13 @@ public final class TsoService {
                 case 6 -> new TsoReply.Released();
                 case 7 -> new TsoReply.NotLeader(readNodeOrNone(in));
                 case 8 -> new TsoReply.TryAgain(in.getString());
+                case 9 ->
+                        new TsoReply.NodesChanged(
+                                new NodeOutcome.Done(ClusterMap.read(in), readNode(in)));
+                case 10 ->
+                        new TsoReply.NodesChanged(
+                                new NodeOutcome.Refused(in.getString(), in.getString()));
+                case 11 -> new TsoReply.CurrentMap(ClusterMap.read(in));
                 default -> throw new CorruptBytes("no reply of the oracle has kind " + kind);
             };
         }

@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Disk;
 import io.quorate.common.env.Disk.DiskFile;
 import io.quorate.common.env.MachineDisk;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.WholeFile;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.CommittedEntry;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.nodes.NodeChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,12 +40,44 @@ class MetaStateMachineTest {
     private Disk disk;
     private MetaStateMachine machine;
     private long index;
+    private ClusterMap map = ClusterMap.EMPTY;
 
     @BeforeEach
     void open() {
         disk = new MachineDisk(directory);
         machine = newMachine();
         index = machine.appliedIndex();
+    }
+
+    @Test
+    void theClusterMapSurvivesARestartAndASnapshot() {
+        NodeRecord node = NodeRecord.of(NODE_1, "host:1", "east");
+        apply(new MetaCommand.ChangeNodes(new NodeChange.Register(node, ClusterMap.EMPTY)));
+        ClusterMap registered = map;
+        assertThat(registered.nodes().values()).containsExactly(node);
+        machine.makeDurable();
+        map = ClusterMap.EMPTY;
+        SnapshotSource snapshot = newMachine().snapshot(Membership.ofVoters(List.of(NODE_1)));
+        assertThat(map).isEqualTo(registered);
+        machine.destroy();
+        map = ClusterMap.EMPTY;
+        newMachine().install(snapshot);
+        assertThat(map).isEqualTo(registered);
+    }
+
+    @Test
+    void aStateFromBeforeTheClusterMapIsRead() throws IOException {
+        ByteWriter out = new ByteWriter();
+        out.putRaw(ByteSlice.utf8("QTSO"));
+        out.putByte(2);
+        out.putLong(9);
+        out.putLong(1);
+        out.putBoolean(false);
+        List.of(5L, 20_000L, 0L, 0L).forEach(out::putVarLong);
+        new WholeFile(disk, "tso", "state").replace(out);
+        open();
+        assertThat(apply(new MetaCommand.AllocateIds(1))).isEqualTo(new MetaResult.Ids(20_000));
+        assertThat(map.isReplicated()).isFalse();
     }
 
     @Test
@@ -230,6 +267,7 @@ class MetaStateMachineTest {
                     public void follows(long term) {
                         roles.add("follows " + term);
                     }
-                });
+                },
+                newest -> map = newest);
     }
 }

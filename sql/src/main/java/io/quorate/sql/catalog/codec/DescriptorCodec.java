@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Descriptors as bytes, in the newest version; all versions are read.
 public final class DescriptorCodec {
-    static final int VERSION = 13;
+    static final int VERSION = 14;
+
+    /// From this version on tables say how many replicas they have.
+    private static final int REPLICAS_SINCE = 14;
 
     /// From this version on index columns have an order; before, all were stored ascending.
     private static final int ORDERS_SINCE = 13;
@@ -127,6 +130,7 @@ public final class DescriptorCodec {
             StatisticsCodec.write(statistics, table.columns(), out);
         }
         PartitionCodec.write(table.partitioning(), out);
+        out.putVarInt(table.replicas());
         return out.toSlice();
     }
 
@@ -176,7 +180,8 @@ public final class DescriptorCodec {
                 writesBlocked,
                 query,
                 parts == null ? null : parts.mapKeys(key -> expression(key, version)),
-                statistics);
+                statistics,
+                version >= REPLICAS_SINCE ? in.getVarInt() : 0);
     }
 
     public static ByteSlice write(ViewDescriptor view) {

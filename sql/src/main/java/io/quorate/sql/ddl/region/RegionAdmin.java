@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -20,8 +21,12 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.ClusterNodes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +39,9 @@ public final class RegionAdmin {
 
     /// Leaders that have not moved by then stay where they are.
     private static final long MOVE_NANOS = 5_000_000_000L;
+
+    /// The same, where a target has no replica yet and placement has to give it one.
+    private static final long MOVE_WITH_REPLICA_NANOS = 60_000_000_000L;
 
     private static final long PAUSE_NANOS = 20_000_000L;
 
@@ -83,9 +91,14 @@ public final class RegionAdmin {
     /// Spreads the leaders of the table's regions over the nodes that have them.
     public void scatter(TableDescriptor table, DdlSession session) {
         List<Move> moves = new ArrayList<>();
+        Map<NodeId, Integer> given = new HashMap<>();
         for (RegionDescriptor region : regionsOf(Keys.ofTable(table))) {
-            List<NodeId> replicas = region.replicas();
-            moves.add(new Move(region, replicas.get(moves.size() % replicas.size())));
+            NodeId target =
+                    Collections.min(
+                            region.replicas(),
+                            Comparator.comparing(node -> given.getOrDefault(node, 0)));
+            given.merge(target, 1, Integer::sum);
+            moves.add(new Move(region, target));
         }
         carryOut(moves, session);
     }
@@ -111,10 +124,12 @@ public final class RegionAdmin {
     /// Asks the leaders to hand over until they have: a node that was just started may miss the first word.
     private void carryOut(List<Move> moves, DdlSession session) {
         long beginNanos = env.clock().nanos();
+        long patienceNanos =
+                moves.stream().anyMatch(this::needsReplica) ? MOVE_WITH_REPLICA_NANOS : MOVE_NANOS;
         List<Move> left = new ArrayList<>(moves);
         left.forEach(this::ask);
         left.removeIf(this::isDone);
-        while (!left.isEmpty() && env.clock().nanos() - beginNanos < MOVE_NANOS) {
+        while (!left.isEmpty() && env.clock().nanos() - beginNanos < patienceNanos) {
             Cancellation.check();
             Cancellation.sleep(env, PAUSE_NANOS);
             left.forEach(this::ask);
@@ -130,10 +145,21 @@ public final class RegionAdmin {
         }
     }
 
+    private boolean needsReplica(Move move) {
+        ClusterNodes membership = meta.membership();
+        return membership != null
+                && !move.region().replicas().contains(move.target())
+                && membership.status().stream()
+                        .anyMatch(node ->
+                                node.node().id().equals(move.target())
+                                        && node.liveness() == NodeStatus.Liveness.LIVE);
+    }
+
+    /// Asks the regions: cached routes may not know of a split.
     private Collection<RegionDescriptor> regionsOf(List<KeyRange> ranges) {
         Map<RegionId, RegionDescriptor> regions = new LinkedHashMap<>();
         for (KeyRange range : ranges) {
-            client.regionsOf(range).forEach(region -> regions.put(region.id(), region));
+            client.describe(range).forEach(each -> regions.put(each.region().id(), each.region()));
         }
         return regions.values();
     }

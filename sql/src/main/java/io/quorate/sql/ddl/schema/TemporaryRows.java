@@ -21,15 +21,16 @@ public final class TemporaryRows {
     private static final long CALL_NANOS = 1_000_000_000L;
 
     private final Env env;
-    private final List<NodeId> nodes;
+    private final Supplier<List<NodeId>> nodes;
     private final Supplier<List<ByteSlice>> own;
     private final Service<Boolean, List<ByteSlice>> service =
             new Service<>("temporary-rows", new Questions(), new Answers());
 
+    /// @param nodes must be up to date: the rows of a node that is left out are deleted
     /// @param own the prefixes of this node's sessions, for any thread
-    public TemporaryRows(Env env, List<NodeId> nodes, Supplier<List<ByteSlice>> own) {
+    public TemporaryRows(Env env, Supplier<List<NodeId>> nodes, Supplier<List<ByteSlice>> own) {
         this.env = env;
-        this.nodes = List.copyOf(nodes);
+        this.nodes = nodes;
         this.own = own;
         env.network().serve(service, (_, _) -> own.get());
     }
@@ -37,7 +38,7 @@ public final class TemporaryRows {
     /// The prefixes of all nodes; null if one does not answer.
     @Nullable List<ByteSlice> everywhere() {
         List<ByteSlice> all = new ArrayList<>(own.get());
-        for (NodeId node : nodes) {
+        for (NodeId node : nodes.get()) {
             if (node.equals(env.node())) {
                 continue;
             }

@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.region.RegionAdmin;
+import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.role.Grants;
@@ -23,6 +24,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.encoding.ValueEncoding;
@@ -129,9 +131,18 @@ public final class TableChanges {
             case AlterAction.Scatter _ -> regions.scatter(table, session);
             case AlterAction.TransferLeader transfer ->
                     regions.transfer(table, transfer.key(), (int) transfer.node(), session);
-            case AlterAction.SetStorage set -> StorageHints.accept(set.options(), null, session);
-            case AlterAction.ResetStorage reset ->
-                    StorageHints.accept(reset.options(), null, session);
+            case AlterAction.SetStorage(List<Option> options, _) ->
+                    setStorage(
+                            options,
+                            TableReplicas.set(options, table.replicas(), meta),
+                            table,
+                            session);
+            case AlterAction.ResetStorage(List<Option> options, _) ->
+                    setStorage(
+                            options,
+                            TableReplicas.reset(options, table.replicas()),
+                            table,
+                            session);
             case AlterAction.SetTablespace set ->
                     StorageHints.accept(List.of(), set.tablespace(), session);
             case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
@@ -157,6 +168,17 @@ public final class TableChanges {
                     AlterAction.AttachIndex _,
                     AlterAction.Unsupported _ ->
                     throw DdlErrors.unsupported("this form of ALTER TABLE", action.position());
+        }
+    }
+
+    private static void setStorage(
+            List<Option> options, int replicas, TableDescriptor table, DdlSession session) {
+        StorageHints.accept(TableReplicas.others(options), null, session);
+        TableReplicas.refuseOfTemporary(table.schema(), replicas);
+        if (replicas != table.replicas()) {
+            SchemaTransaction changes = session.changes();
+            changes.takeOver(List.of(table));
+            changes.put(current(changes, table).change().replicas(replicas).build());
         }
     }
 

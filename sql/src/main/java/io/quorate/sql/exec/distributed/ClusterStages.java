@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node's part in queries that are spread over the nodes: it begins some, and carries out tasks of all.
@@ -53,7 +54,7 @@ public final class ClusterStages implements Stages {
             Env env,
             TransactionManager transactions,
             RegionClient regions,
-            List<NodeId> nodes,
+            Supplier<List<NodeId>> nodes,
             Functions functions,
             NodeMemory memory,
             TemporaryFiles files,

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /// The nodes that carry out tasks. One that did not answer is given none until it does: else each query would find
 /// out for itself, and wait as long.
@@ -18,19 +19,19 @@ final class StageNodes {
     private static final long NO_QUERY = 0;
 
     private final Env env;
-    private final List<NodeId> all;
+    private final Supplier<List<NodeId>> all;
 
     /// With whether it is being asked if it is there.
     private final Map<NodeId, AtomicBoolean> silent = new ConcurrentSkipListMap<>();
 
     /// @param all of the cluster
-    StageNodes(Env env, List<NodeId> all) {
+    StageNodes(Env env, Supplier<List<NodeId>> all) {
         this.env = env;
-        this.all = List.copyOf(all);
+        this.all = all;
     }
 
     List<NodeId> all() {
-        return all;
+        return all.get();
     }
 
     void fellSilent(NodeId node) {
@@ -39,6 +40,9 @@ final class StageNodes {
 
     /// Those that were silent when they were last asked. They are asked again, for the queries that follow.
     Set<NodeId> silent() {
+        if (!silent.isEmpty()) {
+            silent.keySet().retainAll(all());
+        }
         silent.forEach((node, isAsked) -> {
             if (isAsked.compareAndSet(false, true)) {
                 env.tasks().start("asking a silent node", () -> ask(node, isAsked));

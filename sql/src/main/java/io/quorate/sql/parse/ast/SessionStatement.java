@@ -27,6 +27,9 @@ public sealed interface SessionStatement extends Statement {
         record Interval(String text, TypeName type, int position) implements SettingValue {}
     }
 
+    /// `SHOW NODES`: Quorate's own.
+    record ShowNodes(int position) implements SessionStatement {}
+
     /// @param name `all` for SHOW ALL
     record Show(String name, int position) implements SessionStatement {}
 

@@ -131,6 +131,9 @@ public sealed interface UtilityStatement extends Statement {
 
     record Checkpoint(int position) implements UtilityStatement {}
 
+    /// `ALTER NODE 4 DECOMMISSION`, or `RECOMMISSION`: Quorate's own.
+    record AlterNode(int node, boolean decommission, int position) implements UtilityStatement {}
+
     /// `DO [LANGUAGE l] $$…$$`.
     record Do(@Nullable Name language, String code, int position) implements UtilityStatement {}
 

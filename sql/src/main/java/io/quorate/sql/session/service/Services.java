@@ -13,6 +13,7 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.plancache.PlanCache;
+import io.quorate.tso.api.ClusterMeta;
 import io.quorate.txn.api.TransactionManager;
 
 /// What all sessions of a node share.
@@ -21,6 +22,7 @@ import io.quorate.txn.api.TransactionManager;
 public record Services(
         Env env,
         TransactionManager transactions,
+        ClusterMeta meta,
         SchemaManager schemas,
         DdlExecutor ddl,
         Sequences sequences,

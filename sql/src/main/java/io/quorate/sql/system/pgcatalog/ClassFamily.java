@@ -16,6 +16,7 @@ import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
+import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 
@@ -67,6 +68,12 @@ public final class ClassFamily {
                     .set("relhasrules", table.query() != null)
                     .set("relispopulated", table.query() == null || table.query().populated())
                     .set("relnatts", table.nextColumnId() - 1)
+                    .set(
+                            "reloptions",
+                            table.replicas() == 0
+                                    ? null
+                                    : SqlArray.of(
+                                            SqlType.TEXT, List.of("replicas=" + table.replicas())))
                     .set("relchecks", table.checks().size())
                     .set("relhasindex", !visibleIndexes(table).isEmpty())
                     .set("relhastriggers", hasForeignKeys(schema, table))

@@ -42,7 +42,7 @@ class StagedQueryTest {
                             plan(List.of(), LOST),
                             plan(List.of(1, 2), null));
             Env env = world.machine(GATEWAY).env();
-            assertThat(outputs(world, new StageNodes(env, NODES), plans)).hasSize(1);
+            assertThat(outputs(world, new StageNodes(env, () -> NODES), plans)).hasSize(1);
             assertThat(tables.asked)
                     .containsExactly("0#1", "0#2", "1#1", "1#2", "2#1", "2#2", "3#1");
         }
@@ -73,7 +73,7 @@ class StagedQueryTest {
                                             : new StageReply.Noted();
                                 });
             });
-            StageNodes nodes = new StageNodes(world.machine(GATEWAY).env(), NODES);
+            StageNodes nodes = new StageNodes(world.machine(GATEWAY).env(), () -> NODES);
             List<Plan> plans = List.of(plan(List.of(), LOST));
             assertThat(outputs(world, nodes, plans)).hasSize(1);
             assertThat(given).isNotEmpty();

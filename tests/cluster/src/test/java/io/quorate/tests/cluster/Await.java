@@ -19,7 +19,11 @@ public final class Await {
 
     /// Tries until the condition holds; an [SQLException] means not yet.
     public static void until(String what, Condition condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+        until(what, DEADLINE_SECONDS, condition);
+    }
+
+    static void until(String what, long seconds, Condition condition) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         SQLException last = null;
         while (System.nanoTime() < deadline) {
             try {
@@ -31,6 +35,6 @@ public final class Await {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
-        throw new AssertionError("not within " + DEADLINE_SECONDS + " s: " + what, last);
+        throw new AssertionError("not within " + seconds + " s: " + what, last);
     }
 }

@@ -26,7 +26,7 @@ final class BankOpening {
         Statements.patiently(node.env(), this::fill);
     }
 
-    private void split(ByteSlice border) {
+    void split(ByteSlice border) {
         if (startsRegion(border)) {
             return;
         }

@@ -9,9 +9,14 @@ import io.quorate.raftstore.FaultSwitches;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
@@ -19,6 +24,7 @@ import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RowPrograms;
+import io.quorate.region.api.StorageEngine;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.sim.SimMachine;
@@ -30,12 +36,19 @@ import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TxnFaults;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// Three nodes of a simulated world, each of the shipped classes from the log up to transactions. The
+/// Three nodes of a simulated world, and any that join them, each of the shipped classes from the log up to transactions. The
 /// engine is in memory and falls back to its last flush in a crash, as the real one does.
 public final class Cluster {
     public static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
@@ -46,8 +59,8 @@ public final class Cluster {
     /// The first groups, and those that splits made.
     private static final long GROUPS_TOLD = 16_500;
 
-    private static final PlacementConfig PLACEMENT = PlacementConfig.STANDARD;
     private static final long REQUEST_TIMEOUT_NANOS = 5_000_000_000L;
+    private static final long SPARE_POLL_NANOS = 100_000_000L;
     private static final long FLUSH_BYTES = 64 << 10;
 
     private static final long MEMO_BYTES = 50_000;
@@ -55,12 +68,33 @@ public final class Cluster {
     private static final int GARBAGE_MIN = 20;
 
     private final Switches switches;
+    private final SimWorld world;
+    private final Layout layout;
     private final GarbageConfig garbage;
-    private final SplitConfig split;
     private final RegionStoreOptions regionOptions;
     private final Consumer<Node> clients;
     private final Map<NodeId, MemoryStorage> storages = new TreeMap<>();
     private final Map<NodeId, Node> nodes = new TreeMap<>();
+
+    /// The map that each node begins with; a spare machine has none until it is admitted.
+    private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
+
+    /// Machines that run nothing any more.
+    private final Set<NodeId> retired = new TreeSet<>();
+
+    private Function<NodeId, @Nullable ReplicaPolicy> policies = _ -> ReplicaPolicy.DEFAULT;
+
+    /// @param zones among which the nodes are dealt out
+    /// @param engines may wrap each node's engine
+    record Layout(
+            PlacementConfig placement,
+            int zones,
+            SplitConfig split,
+            BiFunction<Env, StorageEngine, StorageEngine> engines) {
+        Layout(PlacementConfig placement, int zones, SplitConfig split) {
+            this(placement, zones, split, (_, engine) -> engine);
+        }
+    }
 
     /// Rules switched off on purpose, to show that the judges notice.
     ///
@@ -106,7 +140,12 @@ public final class Cluster {
     }
 
     Cluster(SimWorld world, Switches switches, SplitConfig split, Consumer<Node> clients) {
-        this.split = split;
+        this(world, switches, new Layout(PlacementConfig.STANDARD, 1, split), clients);
+    }
+
+    Cluster(SimWorld world, Switches switches, Layout layout, Consumer<Node> clients) {
+        this.world = world;
+        this.layout = layout;
         SimRandom random = world.random("cluster");
         this.switches = switches;
         this.clients = clients;
@@ -123,9 +162,39 @@ public final class Cluster {
                 new GarbageConfig(
                         random.nextInt(3_000), random.between(200_000_000, 1_000_000_000));
         for (NodeId node : NODES) {
-            storages.put(node, new MemoryStorage());
-            world.machine(node).start(this::start);
+            admitted(node, ClusterMap.ofIds(NODES));
+            addSpare(node);
         }
+    }
+
+    /// Starts a machine, on which a node opens once it is [#admitted].
+    void addSpare(NodeId node) {
+        storages.put(node, new MemoryStorage());
+        world.machine(node).start(this::start);
+    }
+
+    /// Has each node's placement ask that function for its policy.
+    void replicateBy(Function<NodeId, @Nullable ReplicaPolicy> policyOfNode) {
+        policies = policyOfNode;
+    }
+
+    void admitted(NodeId node, ClusterMap map) {
+        firstMaps.put(node, map);
+    }
+
+    /// Kills a node for good. Its machine stays up for faults, but runs nothing.
+    void retire(NodeId node) {
+        SimMachine machine = world.machine(node);
+        if (retired.add(node) && machine.up()) {
+            machine.kill();
+            machine.restart();
+        }
+        nodes.remove(node);
+    }
+
+    /// The nodes that are open in the present life of their machine.
+    List<Node> running() {
+        return nodes.values().stream().filter(node -> world.machine(node.id()).up()).toList();
     }
 
     /// The machine of a node starts again with another disk.
@@ -141,7 +210,7 @@ public final class Cluster {
     boolean isWhole() {
         return isOpen()
                 && nodes.values().stream().map(Cluster::votes).distinct().count() == 1
-                && votes(node(NODES.getFirst())) > 1;
+                && nodes.values().stream().allMatch(node -> votes(node) > 1);
     }
 
     /// In how many groups each node votes, and the first ones as it sees them.
@@ -150,14 +219,21 @@ public final class Cluster {
         StringBuilder text = new StringBuilder();
         nodes.forEach((id, node) -> {
             text.append(id).append(" votes in ").append(votes(node)).append(": ");
-            for (long group = 1; group <= GROUPS_TOLD; group++) {
-                RaftGroup replica = node.raft().group(new GroupId(group));
-                if (replica != null) {
-                    text.append(replica.status()).append("; ");
-                }
-            }
+            groupsOf(node).forEach(status -> text.append(status).append("; "));
         });
         return text.toString();
+    }
+
+    /// The first groups, as the node's replicas see them.
+    static List<GroupStatus> groupsOf(Node node) {
+        List<GroupStatus> groups = new ArrayList<>();
+        for (long group = 1; group <= GROUPS_TOLD; group++) {
+            RaftGroup replica = node.raft().group(new GroupId(group));
+            if (replica != null) {
+                groups.add(replica.status());
+            }
+        }
+        return groups;
     }
 
     /// How many versions that nobody could see any more the nodes deleted in their present lives.
@@ -186,7 +262,7 @@ public final class Cluster {
 
     /// Every node has opened since it was started last.
     public boolean isOpen() {
-        return nodes.size() == NODES.size();
+        return nodes.size() + retired.size() == firstMaps.size();
     }
 
     /// The present life of a node that has opened.
@@ -196,6 +272,12 @@ public final class Cluster {
 
     private void start(Env env) {
         nodes.remove(env.node());
+        while (!firstMaps.containsKey(env.node())) {
+            env.tasks().sleepNanos(SPARE_POLL_NANOS);
+        }
+        if (retired.contains(env.node())) {
+            return;
+        }
         try {
             Node node =
                     open(env, Check.present(storages.get(env.node()), "every node has a storage"));
@@ -210,7 +292,16 @@ public final class Cluster {
     }
 
     private Node open(Env machine, MemoryStorage storage) {
-        Founding founding = Founding.await(machine, NODES, PLACEMENT.replicas());
+        NodeId id = machine.node();
+        NodeDirectory directory =
+                NodeDirectory.open(
+                        machine.disk(), id, Check.present(firstMaps.get(id), "admitted"));
+        directory.subscribe(map -> {
+            if (map.isRemoved(id)) {
+                world.after(Duration.ZERO, () -> retire(id));
+            }
+        });
+        Founding founding = Founding.await(machine, directory, layout.placement().replicas());
         Env env = founding.env();
         List<NodeId> firstVoters = switches.trustNewDisks() ? NODES : founding.firstVoters();
         RaftStoreConfig config =
@@ -219,26 +310,32 @@ public final class Cluster {
                         .withSegments(64 << 10, 16 << 10)
                         .withFaults(switches.log());
         RaftStore raft = new RaftStore(env, config);
-        TsoNode tso = new TsoNode(env, raft, firstVoters, NODES);
+        TsoNode tso = new TsoNode(env, raft, firstVoters, directory);
         RegionStore regions =
                 new RegionStore(
                         env,
                         raft,
-                        new MemoryEngine(storage),
+                        layout.engines().apply(env, new MemoryEngine(storage)),
                         tso.oracle(),
                         regionOptions,
                         switches.regions(),
                         PROGRAMS);
         regions.bootstrap(firstVoters);
         regions.start();
-        raft.keepMembers(NODES, PLACEMENT);
+        raft.place(
+                directory, layout.placement(), () -> policies.apply(id), tso.registry()::drained);
+        tso.registry()
+                .register(NodeRecord.of(id, id.toString(), "zone" + id.value() % layout.zones()));
         RegionRouter router =
                 regions.manage(
                         new RegionManagement(
-                                () -> NODES, tso::leader, tso.meta()::allocateIds, split));
+                                directory::members,
+                                tso::leader,
+                                tso.meta()::allocateIds,
+                                layout.split()));
         Transactions transactions =
                 new Transactions(env, tso.oracle(), router, tso::leader, switches.transactions());
-        transactions.collectGarbage(NODES, garbage, Graveyard.NONE);
+        transactions.collectGarbage(tso.meta()::currentNodes, garbage, Graveyard.NONE);
         return new Node(env, raft, tso, router, transactions);
     }
 }

@@ -3,10 +3,12 @@ package io.quorate.tests.sim;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.sql.QuorateSql;
 import io.quorate.txn.api.GarbageConfig;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The SQL engines of a cluster, one in each life of each node.
 public final class Engines {
@@ -30,8 +32,15 @@ public final class Engines {
                         1,
                         PROCESSORS);
         engine.start();
-        node.transactions().collectGarbage(Cluster.NODES, COLLECTED_SOON, engine.graveyard());
+        node.transactions()
+                .collectGarbage(
+                        node.tso().meta()::currentNodes, COLLECTED_SOON, engine.graveyard());
         engines.put(node.id(), engine);
+    }
+
+    @Nullable ReplicaPolicy policyOf(NodeId node) {
+        QuorateSql engine = engines.get(node);
+        return engine == null ? null : engine.replicaPolicy();
     }
 
     /// A new session on a node that has opened. Where the node cannot have one yet, it is asked again.

@@ -35,13 +35,24 @@ final class Workers {
         byNode.put(node, workers);
     }
 
+    /// The node is gone for good.
+    void forget(NodeId node) {
+        byNode.remove(node);
+    }
+
     /// Makes the faults while they work, awaits that each gets on, stops them. Returns how many faults
     /// there were.
     int workThroughFaults() {
-        Faults faults = new Faults(world, Cluster.NODES, plan);
+        return workThroughFaults(Cluster.NODES, () -> {});
+    }
+
+    /// @param afterFaults run while the workers go on
+    int workThroughFaults(List<NodeId> machines, Runnable afterFaults) {
+        Faults faults = new Faults(world, machines, plan);
         faults.start();
         assertThat(world.runUntil(faults::over, FAULTS_END_WITHIN)).as("the faults end").isTrue();
         HaltJudge.judge(world, plan);
+        afterFaults.run();
         recover();
         stop();
         return faults.begun();

@@ -1,0 +1,99 @@
+package io.quorate.raftstore.placement;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the [Scheduler] for the whole cluster. Two coordinators at a time are safe, because a leader takes an operator
+/// only for the state that it was planned for. Owned by one thread.
+final class Coordinator {
+    private static final long NANOS_PER_MILLI = 1_000_000L;
+
+    /// A new leader needs a few rounds to measure its load; until then its node looks idler than it is.
+    private static final int ROUNDS_PER_LOAD_ROUND = 5;
+
+    /// A node is removed after so many rounds without a replica, by when operators in flight have taken effect.
+    private static final int DRAINED_ROUNDS_MIN = 3;
+
+    private final Env env;
+    private final PlacementConfig config;
+    private final Supplier<@Nullable ReplicaPolicy> policy;
+    private final Consumer<NodeId> drained;
+    private final TreeMap<NodeId, Integer> drainedRounds = new TreeMap<>();
+    private long rounds;
+
+    Coordinator(
+            Env env,
+            PlacementConfig config,
+            Supplier<@Nullable ReplicaPolicy> policy,
+            Consumer<NodeId> drained) {
+        this.env = env;
+        this.config = config;
+        this.policy = policy;
+        this.drained = drained;
+    }
+
+    void round(Roster roster) {
+        rounds++;
+        TreeMap<NodeId, Boolean> live = new TreeMap<>();
+        roster.nodes()
+                .forEach((id, node) -> {
+                    if (node.isLive()) {
+                        live.put(id, true);
+                    }
+                });
+        ClusterState state =
+                new ClusterState(
+                        roster,
+                        callAll(PlacementWire.REPORT, live),
+                        config,
+                        policy.get(),
+                        rounds % ROUNDS_PER_LOAD_ROUND == 0);
+        TreeMap<NodeId, List<Operator>> byLeader = new TreeMap<>();
+        for (Operator operator : Scheduler.plan(state)) {
+            byLeader.computeIfAbsent(operator.leader(), _ -> new ArrayList<>()).add(operator);
+        }
+        callAll(PlacementWire.OPERATORS, byLeader);
+        removeDrained(state.drained());
+    }
+
+    private void removeDrained(List<NodeId> nodes) {
+        drainedRounds.keySet().retainAll(nodes);
+        for (NodeId node : nodes) {
+            if (drainedRounds.merge(node, 1, Integer::sum) >= DRAINED_ROUNDS_MIN) {
+                drained.accept(node);
+            }
+        }
+    }
+
+    /// Calls the nodes in parallel and returns the answers that came within a round's time.
+    private <Q, R> List<R> callAll(Network.Service<Q, R> service, SortedMap<NodeId, Q> requests) {
+        long timeoutNanos = config.lookMillis() * NANOS_PER_MILLI;
+        ConcurrentSkipListMap<NodeId, R> answers = new ConcurrentSkipListMap<>();
+        List<Tasks.Task> calls = new ArrayList<>();
+        requests.forEach((node, request) -> {
+            Runnable call =
+                    () -> {
+                        if (env.network().call(node, service, request, timeoutNanos)
+                                instanceof CallResult.Answered<R>(R answer)) {
+                            answers.put(node, answer);
+                        }
+                    };
+            calls.add(env.tasks().start(service.name(), call));
+        });
+        calls.forEach(Tasks.Task::join);
+        return List.copyOf(answers.values());
+    }
+}

@@ -1,0 +1,227 @@
+package io.quorate.raftstore.placement;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.Codec;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.env.Network;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/// The services of placement and their bytes: a version, then the fields. Described in `docs/rpc.md`.
+final class PlacementWire {
+    private static final int VERSION = 3;
+
+    private static final Codec<Greeting> GREETINGS =
+            codec(PlacementWire::writeGreeting, PlacementWire::readGreeting);
+    private static final Codec<Boolean> NOTHING = codec((_, _) -> {}, _ -> true);
+
+    static final Network.Service<Greeting, Greeting> GREETING =
+            new Network.Service<>("store-greeting", GREETINGS, GREETINGS);
+
+    static final Network.Service<Boolean, StoreReport> REPORT =
+            new Network.Service<>(
+                    "store-report",
+                    NOTHING,
+                    codec(PlacementWire::writeReport, PlacementWire::readReport));
+
+    static final Network.Service<List<Operator>, Boolean> OPERATORS =
+            new Network.Service<>(
+                    "store-operators",
+                    codec(
+                            (operators, out) ->
+                                    writeList(operators, out, PlacementWire::writeOperator),
+                            in -> readList(in, PlacementWire::readOperator)),
+                    NOTHING);
+
+    private PlacementWire() {}
+
+    private static <T> Codec<T> codec(
+            BiConsumer<T, ByteWriter> writer, Function<ByteReader, T> reader) {
+        return new VersionedFields<>("a placement message", VERSION, writer, reader);
+    }
+
+    private static void writeGreeting(Greeting greeting, ByteWriter out) {
+        Greeting.Stats stats = greeting.stats();
+        out.putVarInt(stats.replicas());
+        out.putVarInt(stats.leaders());
+        out.putVarLong(stats.load());
+        out.putBoolean(stats.votesInOracle());
+        out.putBoolean(stats.hasRoom());
+        out.putBoolean(stats.hasSpareRoom());
+        out.putBoolean(stats.isStopping());
+        out.putVarLong(greeting.revision());
+        ClusterMap map = greeting.map();
+        out.putBoolean(map != null);
+        if (map != null) {
+            map.write(out);
+        }
+    }
+
+    private static Greeting readGreeting(ByteReader in) {
+        return new Greeting(
+                new Greeting.Stats(
+                        in.getVarInt(),
+                        in.getVarInt(),
+                        in.getVarLong(),
+                        in.getBoolean(),
+                        in.getBoolean(),
+                        in.getBoolean(),
+                        in.getBoolean()),
+                in.getVarLong(),
+                in.getBoolean() ? ClusterMap.read(in) : null);
+    }
+
+    private static void writeReport(StoreReport report, ByteWriter out) {
+        writeNode(report.node(), out);
+        writeList(report.led(), out, PlacementWire::writeGroup);
+        writeList(report.followed(), out, (group, _) -> out.putVarLong(group.value()));
+        writeList(
+                report.pins(),
+                out,
+                (pin, _) -> {
+                    out.putVarLong(pin.group().value());
+                    writeNode(pin.target(), out);
+                    out.putVarLong(pin.ageMillis());
+                });
+        writeList(report.peers(), out, PlacementWire::writeNode);
+    }
+
+    private static StoreReport readReport(ByteReader in) {
+        NodeId node = readNode(in);
+        return new StoreReport(
+                node,
+                readList(in, _ -> readGroup(node, in)),
+                readList(in, PlacementWire::readGroupId),
+                readList(
+                        in,
+                        _ -> new StoreReport.Pin(readGroupId(in), readNode(in), in.getVarLong())),
+                readList(in, PlacementWire::readNode));
+    }
+
+    private static void writeGroup(GroupReport group, ByteWriter out) {
+        out.putVarLong(group.id().value());
+        out.putVarLong(group.term());
+        Membership.CODEC.write(group.members(), out);
+        KeySpan keys = group.keys();
+        out.putBoolean(keys != null);
+        if (keys != null) {
+            out.putBytes(keys.start());
+            ByteSlice end = keys.end();
+            out.putBoolean(end != null);
+            if (end != null) {
+                out.putBytes(end);
+            }
+        }
+        out.putVarLong(group.load());
+        out.putBoolean(group.isSettled());
+    }
+
+    private static GroupReport readGroup(NodeId leader, ByteReader in) {
+        return new GroupReport(
+                readGroupId(in),
+                leader,
+                in.getVarLong(),
+                Membership.CODEC.read(in),
+                in.getBoolean()
+                        ? new KeySpan(in.getBytes(), in.getBoolean() ? in.getBytes() : null)
+                        : null,
+                in.getVarLong(),
+                in.getBoolean());
+    }
+
+    private static void writeOperator(Operator operator, ByteWriter out) {
+        out.putVarLong(operator.group().value());
+        writeNode(operator.leader(), out);
+        out.putVarLong(operator.term());
+        Membership.CODEC.write(operator.members(), out);
+        switch (operator.step()) {
+            case Operator.ChangeMembers(MemberChange change) -> {
+                out.putByte(1);
+                writeList(change.parts(), out, PlacementWire::writePart);
+            }
+            case Operator.TransferLeader(NodeId target) -> {
+                out.putByte(2);
+                writeNode(target, out);
+            }
+            case Operator.Evict(NodeId node) -> {
+                out.putByte(3);
+                writeNode(node, out);
+            }
+        }
+    }
+
+    private static Operator readOperator(ByteReader in) {
+        return new Operator(
+                readGroupId(in),
+                readNode(in),
+                in.getVarLong(),
+                Membership.CODEC.read(in),
+                switch (in.getByte()) {
+                    case 1 ->
+                            new Operator.ChangeMembers(
+                                    new MemberChange(readList(in, PlacementWire::readPart)));
+                    case 2 -> new Operator.TransferLeader(readNode(in));
+                    case 3 -> new Operator.Evict(readNode(in));
+                    default -> throw new CorruptBytes("unknown kind of operator");
+                });
+    }
+
+    private static void writePart(MemberChange.Part part, ByteWriter out) {
+        out.putByte(
+                switch (part.kind()) {
+                    case ADD_LEARNER -> 1;
+                    case ADD_VOTER -> 2;
+                    case REMOVE -> 3;
+                });
+        writeNode(part.node(), out);
+    }
+
+    private static MemberChange.Part readPart(ByteReader in) {
+        return new MemberChange.Part(
+                switch (in.getByte()) {
+                    case 1 -> MemberChange.Kind.ADD_LEARNER;
+                    case 2 -> MemberChange.Kind.ADD_VOTER;
+                    case 3 -> MemberChange.Kind.REMOVE;
+                    default -> throw new CorruptBytes("unknown kind of member change");
+                },
+                readNode(in));
+    }
+
+    private static void writeNode(NodeId node, ByteWriter out) {
+        out.putVarInt(node.value());
+    }
+
+    private static NodeId readNode(ByteReader in) {
+        return new NodeId(in.getVarInt());
+    }
+
+    private static GroupId readGroupId(ByteReader in) {
+        return new GroupId(in.getVarLong());
+    }
+
+    private static <T> void writeList(
+            List<T> list, ByteWriter out, BiConsumer<T, ByteWriter> writer) {
+        out.putVarInt(list.size());
+        list.forEach(each -> writer.accept(each, out));
+    }
+
+    private static <T> List<T> readList(ByteReader in, Function<ByteReader, T> reader) {
+        int count = in.getCount();
+        List<T> list = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            list.add(reader.apply(in));
+        }
+        return list;
+    }
+}

@@ -1,0 +1,146 @@
+package io.quorate.raftstore.placement;
+
+import io.quorate.raftstore.api.MemberChange;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Placement as a pure function from the cluster's state to operators, at most one change per group. Linear in the
+/// number of groups.
+///
+/// A replica moves in two steps. The new node becomes a learner; once it has caught up, which the leader checks, it
+/// replaces a voter in one joint change. So a group never has fewer voters because of a move. The second step is
+/// decided afresh, from what is reported then.
+///
+/// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, spread over zones,
+/// and then [Balancer].
+final class Scheduler {
+    private final Plan plan;
+
+    private Scheduler(Plan plan) {
+        this.plan = plan;
+    }
+
+    static List<Operator> plan(ClusterState state) {
+        Plan plan = new Plan(state);
+        Scheduler scheduler = new Scheduler(plan);
+        scheduler.forEachIdle(scheduler::finishMove);
+        scheduler.forEachIdle(scheduler::repair);
+        scheduler.forEachIdle(scheduler::improve);
+        if (state.isComplete()) {
+            new Balancer(plan).balance(state.weighsLoad());
+        }
+        return plan.operators();
+    }
+
+    private void forEachIdle(Consumer<PlannedGroup> rule) {
+        for (PlannedGroup group : plan.groups) {
+            if (!group.isBusy) {
+                rule.accept(group);
+            }
+        }
+    }
+
+    private void finishMove(PlannedGroup group) {
+        StoreTally learner = group.learner;
+        if (learner == null) {
+            return;
+        }
+        StoreTally weakest = group.weakestFollower(learner);
+        boolean replacesLeaver = weakest != null && weakest.isLeaving();
+        if (!learner.isUsable) {
+            boolean isAwaited =
+                    (group.lacksVoters() || replacesLeaver)
+                            && !learner.isLeaving()
+                            && plan.targets.choose(group, null, true) == null;
+            if (!isAwaited) {
+                remove(group, learner);
+            }
+        } else if (group.lacksVoters()) {
+            plan.change(group, MemberChange.promote(learner.id));
+        } else if (!replacesLeaver && group.leader.isDraining) {
+            handOver(group);
+        } else if (weakest != null
+                && (replacesLeaver
+                        || learner == group.pinned
+                        || group.keepsSpread(weakest, learner))) {
+            plan.release(group, weakest);
+            plan.change(group, MemberChange.replace(weakest.id, learner.id));
+        } else {
+            remove(group, learner);
+        }
+        group.isBusy = true;
+    }
+
+    /// A dead voter stays until it has a successor: it may yet return.
+    private void repair(PlannedGroup group) {
+        if (group.lacksVoters()) {
+            addVoter(group, null);
+        } else if (group.voters.size() > group.wantedVoters) {
+            StoreTally weakest = group.weakestFollower(null);
+            if (weakest != null && group.hasQuorumWithout(weakest)) {
+                remove(group, weakest);
+            }
+        } else if (!group.isHealthy()) {
+            StoreTally weakest = group.weakestFollower(null);
+            if (weakest != null && weakest.isLeaving() && !weakest.isLive) {
+                addVoter(group, weakest);
+            }
+        }
+    }
+
+    private void improve(PlannedGroup group) {
+        StoreTally pinned = group.pinned;
+        if (!group.isHealthy()) {
+            drain(group);
+        } else if (pinned != null && !group.contains(pinned)) {
+            if (plan.canFill(group) && plan.targets.isOpen(pinned)) {
+                plan.addLearner(group, pinned, group.weakestFollower(pinned));
+            }
+        } else if (plan.targets.zoneCount() > 1 && plan.canFill(group)) {
+            spread(group);
+        }
+    }
+
+    private void drain(PlannedGroup group) {
+        if (group.leader.isDraining && handOver(group)) {
+            return;
+        }
+        StoreTally weakest = group.weakestFollower(null);
+        if (weakest != null && weakest.isLeaving()) {
+            addVoter(group, weakest);
+        }
+    }
+
+    private void spread(PlannedGroup group) {
+        StoreTally crowded = group.weakestFollower(null);
+        int neighbours = crowded == null ? 0 : group.votersIn(crowded.zone, crowded);
+        if (neighbours > 0) {
+            StoreTally target = plan.targets.choose(group, crowded, false);
+            if (target != null && group.votersIn(target.zone, crowded) < neighbours) {
+                plan.addLearner(group, target, crowded);
+            }
+        }
+    }
+
+    private void addVoter(PlannedGroup group, @Nullable StoreTally replaced) {
+        StoreTally target = plan.canFill(group) ? plan.targets.choose(group, replaced, true) : null;
+        if (target != null) {
+            plan.addLearner(group, target, replaced);
+        }
+    }
+
+    private void remove(PlannedGroup group, StoreTally node) {
+        plan.release(group, node);
+        plan.change(group, MemberChange.remove(node.id));
+    }
+
+    /// False if no other voter can lead.
+    private boolean handOver(PlannedGroup group) {
+        StoreTally heir = Balancer.least(group.voters, node -> node.leaders);
+        if (heir != null) {
+            plan.transfer(group, heir);
+        }
+        return heir != null;
+    }
+}

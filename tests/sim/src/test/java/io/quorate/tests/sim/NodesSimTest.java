@@ -1,0 +1,264 @@
+package io.quorate.tests.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.sim.SimWorld;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// What an operator does to a cluster of five nodes, through SQL and without faults.
+class NodesSimTest {
+    private static final NodeId FOURTH = new NodeId(4);
+    private static final NodeId FIFTH = new NodeId(5);
+
+    private final SimWorld world = new SimWorld(1);
+    private final Engines engines = new Engines();
+    private final Cluster cluster = new Cluster(world, engines::start);
+
+    @BeforeEach
+    void open() {
+        cluster.replicateBy(engines::policyOf);
+        await("the nodes open", cluster::isOpen);
+        run(1, "CREATE TABLE t (id INT PRIMARY KEY)");
+        run(1, "INSERT INTO t SELECT generate_series(1, 100)");
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    @Test
+    void fiveReplicasOutliveTwoNodes() {
+        assertThat(sql(1, "ALTER TABLE t SET (replicas = 5)"))
+                .isEqualTo("22023 5 replicas need 5 nodes, but the cluster has 3");
+        join(FOURTH, FIFTH);
+        run(1, "ALTER TABLE t SPLIT AT (50)");
+        run(4, "ALTER TABLE t SET (replicas = 5)");
+        run(4, "TRUNCATE t");
+        run(4, "INSERT INTO t VALUES (1), (2)");
+        assertThat(sql(5, "SELECT reloptions::text FROM pg_class WHERE relname = 't'"))
+                .isEqualTo("{replicas=5}");
+        assertThat(sql(2, "ALTER NODE 1 DECOMMISSION"))
+                .contains("55000", "5 replicas need 5 nodes, and 4 would remain");
+        // The region of the truncated rows' first half goes back to three.
+        await(
+                "the oracle, the catalog and the table have five voters",
+                () -> voters().equals(List.of(5, 5, 3, 5)));
+
+        cluster.retire(new NodeId(1));
+        cluster.retire(new NodeId(2));
+        await(
+                "the table is written",
+                () -> sql(5, "INSERT INTO t VALUES (3) ON CONFLICT DO NOTHING").isEmpty());
+        assertThat(sql(4, "SELECT count(*) FROM t")).isEqualTo("3");
+    }
+
+    @Test
+    void replicasGoBackToThreeAndBadValuesChangeNothing() {
+        join(FOURTH, FIFTH);
+        run(1, "CREATE TABLE u (id INT) WITH (replicas = 4, fillfactor = 70)");
+        await("four voters", () -> voters().equals(List.of(4, 4)));
+        for (String value : List.of("2", "-1", "many", "3.5", "4, replicas = 4")) {
+            assertThat(sql(1, "ALTER TABLE u SET (replicas = " + value + ")")).startsWith("22023");
+        }
+        assertThat(sql(1, "CREATE TEMP TABLE v (id INT) WITH (replicas = 4)")).startsWith("0A000");
+        run(1, "BEGIN", "ALTER TABLE u SET (replicas = 5)", "ROLLBACK");
+        assertThat(sql(2, "SELECT reloptions::text FROM pg_class WHERE relname = 'u'"))
+                .isEqualTo("{replicas=4}");
+        run(1, "ALTER TABLE u RESET (replicas)");
+        await("three voters", () -> voters().equals(List.of(3, 3)));
+    }
+
+    @Test
+    void aLeaderIsTransferredToANodeWithoutAReplicaAndStays() {
+        join(FOURTH);
+        run(1, "ALTER TABLE t SPLIT AT (20), (40), (60), (80)");
+        run(2, "ALTER TABLE t TRANSFER LEADER TO 4");
+        world.runFor(Duration.ofSeconds(45));
+        assertThat(status(FOURTH).leaders()).isGreaterThanOrEqualTo(5);
+        assertThat(voters()).containsOnly(3);
+    }
+
+    @Test
+    void aDecommissionNeedsLiveNodesAndCanBeCancelled() {
+        assertThat(sql(1, "ALTER NODE 7 DECOMMISSION")).isEqualTo("42704 node 7 does not exist");
+        assertThat(sql(1, "BEGIN", "ALTER NODE 3 DECOMMISSION")).startsWith("25001");
+        join(FOURTH);
+        run(1, "ALTER NODE 3 DECOMMISSION");
+        assertThat(sql(1, "SHOW NODES")).contains("3 n3 zone0 decommissioning live");
+        run(1, "ALTER NODE 3 RECOMMISSION");
+        world.runFor(Duration.ofSeconds(10));
+        cluster.retire(new NodeId(2));
+        await(
+                "node 2 is missed",
+                () -> sql(1, "SHOW NODES").contains("2 n2 zone0 active unreachable"));
+        assertThat(sql(1, "ALTER NODE 3 DECOMMISSION"))
+                .contains("3 live nodes, and 2 would remain");
+        run(1, "ALTER NODE 2 DECOMMISSION");
+        await("node 2 is removed", () -> sql(4, "SHOW NODES").contains("2 n2 zone0 removed"));
+        assertThat(voters()).containsOnly(3);
+        assertThat(sql(4, "SELECT count(*) FROM t")).isEqualTo("100");
+    }
+
+    @Test
+    void aNodeThatResignsLeadsNothingAndIsNotMissed() {
+        run(1, "ALTER TABLE t SPLIT AT (50)");
+        run(1, "ALTER TABLE t TRANSFER LEADER TO 1");
+        world.runFor(Duration.ofSeconds(2));
+        Cluster.Node first = cluster.node(new NodeId(1));
+        long began = world.nowNanos();
+        world.run(first.env(), () -> first.raft().resign(5_000_000_000L));
+        assertThat(groups().filter(GroupStatus::leading).map(GroupStatus::leader))
+                .doesNotContain(first.id());
+        cluster.retire(first.id());
+        assertThat(sql(2, "INSERT INTO t VALUES (0), (101)")).isEmpty();
+        assertThat(Duration.ofNanos(world.nowNanos() - began)).isLessThan(Duration.ofMillis(500));
+    }
+
+    @Test
+    void garbageCollectionWaitsForTheTransactionsOfANewNode() {
+        join(FOURTH);
+        Cluster.Node fourth = cluster.node(FOURTH);
+        SqlConversation reader = world.call(fourth.env(), () -> engines.converse(fourth));
+        execute(
+                fourth,
+                reader,
+                "CREATE TEMP TABLE own AS SELECT 1 AS x",
+                "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                "SELECT 1 FROM t");
+        run(1, "DELETE FROM t");
+        world.runFor(Duration.ofSeconds(20));
+        assertThat(execute(fourth, reader, "SELECT (SELECT count(*) FROM t), x FROM own"))
+                .isEqualTo("100 1");
+    }
+
+    /// Prints the figure of `docs/scale.md`.
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void aNewNodeHasItsShareOf300RegionsInFiveMinutes() {
+        Cluster.Node first = cluster.node(new NodeId(1));
+        for (int i = 1; i < 300; i++) {
+            ByteSlice key = ByteSlice.utf8("z%03d".formatted(i));
+            world.run(first.env(), () -> new BankOpening(first).split(key));
+        }
+        long began = world.nowNanos();
+        join(FOURTH);
+        await(
+                "its share",
+                Duration.ofMinutes(5),
+                () ->
+                        status(FOURTH).replicas() >= 0.9 * 225
+                                && status(FOURTH).leaders() >= 0.9 * 75);
+        System.out.println(
+                status(FOURTH)
+                        + " after "
+                        + Duration.ofNanos(world.nowNanos() - began).toSeconds()
+                        + " s");
+    }
+
+    private void join(NodeId... spares) {
+        Administrator administrator = new Administrator(world, cluster);
+        for (NodeId spare : spares) {
+            cluster.addSpare(spare);
+            world.run(world.env(), () -> administrator.join(spare));
+        }
+        await(
+                "all see each other",
+                () ->
+                        cluster.isOpen()
+                                && cluster.running().stream()
+                                        .allMatch(node ->
+                                                node.raft().nodes().stream()
+                                                                .filter(other ->
+                                                                        other.liveness()
+                                                                                == NodeStatus
+                                                                                        .Liveness
+                                                                                        .LIVE)
+                                                                .count()
+                                                        == cluster.running().size()));
+    }
+
+    private NodeStatus status(NodeId node) {
+        return cluster.node(node).raft().nodes().stream()
+                .filter(each -> each.node().id().equals(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// How many voters each group with a leader has, in the order of their ids; 0 while they change.
+    private List<Integer> voters() {
+        return groups().filter(GroupStatus::leading)
+                .sorted(Comparator.comparing(GroupStatus::group))
+                .map(GroupStatus::members)
+                .map(members ->
+                        members.all().equals(members.voters()) ? members.voters().size() : 0)
+                .toList();
+    }
+
+    private Stream<GroupStatus> groups() {
+        return cluster.running().stream().flatMap(node -> Cluster.groupsOf(node).stream());
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        await(what, Duration.ofMinutes(1), condition);
+    }
+
+    private void await(String what, Duration most, BooleanSupplier condition) {
+        long deadline = world.nowNanos() + most.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (world.nowNanos() > deadline) {
+                throw new AssertionError("not within " + most + ": " + what + "; " + cluster);
+            }
+            world.runFor(Duration.ofMillis(250));
+        }
+    }
+
+    private void run(int gateway, String... statements) {
+        assertThat(sql(gateway, statements)).isEmpty();
+    }
+
+    /// In a session of its own: the rows of the last statement, or the first error.
+    private String sql(int gateway, String... statements) {
+        Cluster.Node node = cluster.node(new NodeId(gateway));
+        SqlConversation session = world.call(node.env(), () -> engines.converse(node));
+        String result = execute(node, session, statements);
+        world.run(node.env(), session::close);
+        return result;
+    }
+
+    private String execute(Cluster.Node node, SqlConversation session, String... statements) {
+        return world.call(
+                node.env(),
+                () -> {
+                    try {
+                        List<@Nullable Object[]> rows = List.of();
+                        for (String statement : statements) {
+                            rows = session.execute(statement);
+                        }
+                        return rows.stream()
+                                .map(row ->
+                                        Stream.of(row)
+                                                .map(String::valueOf)
+                                                .collect(Collectors.joining(" ")))
+                                .collect(Collectors.joining("\n"));
+                    } catch (QuorateException error) {
+                        return error.code().sqlState() + " " + error.message();
+                    }
+                });
+    }
+}

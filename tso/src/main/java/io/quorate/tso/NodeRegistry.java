@@ -1,0 +1,181 @@
+package io.quorate.tso;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.RaftStore;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.tso.api.ClusterNodes;
+import io.quorate.tso.nodes.NodeChange;
+import io.quorate.tso.nodes.NodeOutcome;
+import io.quorate.tso.rpc.TsoReply;
+import io.quorate.tso.rpc.TsoRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One node's access to the replicated cluster map.
+public final class NodeRegistry implements ClusterNodes, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
+
+    private final Env env;
+    private final RaftStore store;
+    private final NodeDirectory directory;
+    private final OracleChannel channel;
+    private volatile boolean closed;
+
+    NodeRegistry(Env env, RaftStore store, NodeDirectory directory, OracleChannel channel) {
+        this.env = env;
+        this.store = store;
+        this.directory = directory;
+        this.channel = channel;
+    }
+
+    /// Records this node in the map. A node that is no member yet waits for that, however long the oracle takes: garbage
+    /// collection must know of it before it runs a transaction. Throws if the cluster refuses it.
+    public void register(NodeRecord self) {
+        ClusterMap map = directory.map();
+        NodeRecord known = map.nodes().get(self.id());
+        if (!map.isReplicated() || known == null || !known.isMember()) {
+            registerPatiently(self);
+        } else if (!known.withState(self.state()).equals(self)) {
+            env.tasks().start("register", () -> update(self));
+        }
+    }
+
+    /// Gives a new node its id. It becomes a member when it registers.
+    public NodeId admit(String address, String zone, VersionRange versions) {
+        return change(new NodeChange.Join(address, zone, versions));
+    }
+
+    /// Removes a decommissioning node that holds nothing any more. For [RaftStore#place], which tells again if this
+    /// fails.
+    public void drained(NodeId node) {
+        try {
+            change(new NodeChange.Remove(node));
+            log.info("node removed node={}", node);
+        } catch (QuorateException e) {
+            log.info("node is removed later node={} reason=\"{}\"", node, e.message());
+        }
+    }
+
+    @Override
+    public ClusterMap map() {
+        return directory.map();
+    }
+
+    @Override
+    public ClusterMap currentMap() {
+        TsoReply reply = channel.ask(new TsoRequest.ReadMap());
+        if (!(reply instanceof TsoReply.CurrentMap(ClusterMap map))) {
+            throw Check.unreachable("asked for the cluster map, told " + reply);
+        }
+        directory.learn(map);
+        return directory.map();
+    }
+
+    @Override
+    public List<NodeStatus> status() {
+        TreeMap<NodeId, NodeStatus> all = new TreeMap<>();
+        map().nodes()
+                .forEach((id, node) ->
+                        all.put(id, new NodeStatus(node, Liveness.UNREACHABLE, 0, 0, 0, false)));
+        store.nodes().forEach(status -> all.put(status.node().id(), status));
+        return List.copyOf(all.values());
+    }
+
+    @Override
+    public void decommission(NodeId node, int replicasMax) {
+        ClusterMap map = currentMap();
+        List<NodeId> staying = new ArrayList<>(map.nodesIn(NodeRecord.State.ACTIVE));
+        // The oracle itself refuses where too few would remain, live or not.
+        if (staying.remove(node) && staying.size() >= replicasMax) {
+            List<NodeId> down = new ArrayList<>(staying);
+            store.nodes().stream()
+                    .filter(status -> status.liveness() == Liveness.LIVE)
+                    .forEach(status -> down.remove(status.node().id()));
+            if (staying.size() - down.size() < replicasMax) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "cannot decommission node %d: %d replicas need %d live nodes, and %d would remain"
+                                        .formatted(
+                                                node.value(),
+                                                replicasMax,
+                                                replicasMax,
+                                                staying.size() - down.size()))
+                        .withHint("Start the nodes " + down + ", or add a node first.");
+            }
+        }
+        change(new NodeChange.Decommission(node, replicasMax));
+    }
+
+    @Override
+    public void recommission(NodeId node) {
+        change(new NodeChange.Recommission(node));
+    }
+
+    /// Gives up a registration that is still waiting for the oracle.
+    @Override
+    public void close() {
+        closed = true;
+    }
+
+    /// A refusal comes of a newer map, of which the directory's listeners hear.
+    private void update(NodeRecord self) {
+        try {
+            registerPatiently(self);
+        } catch (QuorateException refused) {
+            log.error("registration refused reason=\"{}\"", refused.message());
+        }
+    }
+
+    private void registerPatiently(NodeRecord self) {
+        while (!closed) {
+            try {
+                change(new NodeChange.Register(self, seed()));
+                return;
+            } catch (QuorateException e) {
+                if (e.code() != ErrorCode.CANNOT_CONNECT_NOW) {
+                    throw e;
+                }
+                log.info("not registered yet reason=\"{}\"", e.message());
+            }
+        }
+    }
+
+    /// The first map of the cluster. Nodes that have not registered are taken to run the oldest release.
+    private ClusterMap seed() {
+        ClusterMap map = directory.map();
+        if (map.isReplicated()) {
+            return ClusterMap.EMPTY;
+        }
+        VersionRange oldest = new VersionRange(map.version(), map.version());
+        TreeMap<NodeId, NodeRecord> nodes = new TreeMap<>(map.nodes());
+        nodes.replaceAll((id, node) ->
+                new NodeRecord(id, node.address(), node.zone(), node.state(), oldest));
+        return new ClusterMap(env.random().nextLong(), 0, map.version(), nodes);
+    }
+
+    private NodeId change(NodeChange change) {
+        TsoReply reply = channel.ask(new TsoRequest.ChangeNodes(change));
+        if (!(reply instanceof TsoReply.NodesChanged(NodeOutcome outcome))) {
+            throw Check.unreachable("asked to change the cluster map, told " + reply);
+        }
+        return switch (outcome) {
+            case NodeOutcome.Done(ClusterMap map, NodeId node) -> {
+                directory.learn(map);
+                yield node;
+            }
+            case NodeOutcome.Refused refused -> throw refused.error();
+        };
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.tso.api;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeStatus;
+import java.util.List;
+
+/// The membership of the cluster, as an operator sees and changes it. Calls that ask the oracle block, and throw
+/// CANNOT_CONNECT_NOW when it has no leader for too long. A refused change throws and changes nothing.
+public interface ClusterNodes {
+    /// The newest map that this node has heard of. Its version gates new messages and formats.
+    ClusterMap map();
+
+    /// The map as of this call. Asks the oracle.
+    ClusterMap currentMap();
+
+    /// Every node of [#map], with what this node knows of it. A node that is no member is not live.
+    List<NodeStatus> status();
+
+    /// Begins to move everything off a node, which is removed once it holds nothing.
+    ///
+    /// @param replicasMax the most replicas that any data is to have; that many live nodes must remain
+    void decommission(NodeId node, int replicasMax);
+
+    /// Cancels a decommission that has not finished.
+    void recommission(NodeId node);
+}
