@@ -21,6 +21,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.route.LocalRegions;
 import io.quorate.region.route.RegionFinder;
 import io.quorate.region.route.RegionServices;
@@ -42,6 +43,9 @@ public final class RegionRouter implements RegionClient {
     /// How long one try may take, waiting for locks aside. Shorter than a client's patience, so that a
     /// try at a node that died leaves time for another one.
     private static final long TRY_NANOS = 2_000_000_000L;
+
+    /// A follower that needs longer to catch up leaves the read to the leader.
+    private static final long FOLLOWER_NANOS = 500_000_000L;
 
     private static final long FIND_NANOS = 10_000_000_000L;
 
@@ -93,6 +97,28 @@ public final class RegionRouter implements RegionClient {
             return new SendResult.Unavailable("it was cancelled");
         }
         return new Sending(key, timeoutNanos, request).run();
+    }
+
+    @Override
+    public SendResult readNearby(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        RegionReply reply =
+                local == null
+                        ? null
+                        : local.readHere(key, request, Math.min(timeoutNanos, FOLLOWER_NANOS));
+        if (reply instanceof RegionError.KeyNotInRegion outside) {
+            cache.learn(outside.region(), null);
+            return new SendResult.Regroup();
+        }
+        // A lock that a follower still has may be resolved at the leader.
+        return reply instanceof RegionReply.Answer answer && answer.error() == null
+                ? new SendResult.Answered(answer)
+                : send(key, timeoutNanos, request);
+    }
+
+    @Override
+    public @Nullable StaleSnapshot staleSnapshot() {
+        return local == null ? null : local.staleSnapshot();
     }
 
     @Override

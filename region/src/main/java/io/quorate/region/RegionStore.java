@@ -16,6 +16,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionFaults;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
@@ -23,6 +24,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionService;
 import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.RowPrograms;
+import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.known.MemoCache;
 import io.quorate.region.known.RowCache;
@@ -44,6 +46,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +70,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
     private final EngineMonitor monitor;
+    private final TimestampCloser closer;
     private final WriteThrottle throttle;
     private final StoreRanges ranges;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
@@ -106,6 +110,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.options = options;
         ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
         monitor = new EngineMonitor(env, engine);
+        closer = new TimestampCloser(env, oracle, replicas);
         throttle = new WriteThrottle(env, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
@@ -154,7 +159,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
         ranges.own(found);
         for (RegionDescriptor region : found) {
-            open(region, Timestamp.ZERO, null);
+            open(region, Timestamp.ZERO, Timestamp.ZERO, null);
         }
         for (GroupId group : groups.unfinished()) {
             join(group);
@@ -166,6 +171,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
+        env.network().serve(RegionServices.READ_INDEX, (_, request) -> closer.readIndexes(request));
         env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
     }
 
@@ -183,6 +189,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                                 "region-backlog",
                                 WriteThrottle.ANNOUNCE_NANOS,
                                 () -> throttle.announce(management.nodes()))
+                        ::stop);
+        managers.add(
+                Periodic.start(env, "region-close", TimestampCloser.ROUND_NANOS, closer::round)
                         ::stop);
         Splitter splitter = new Splitter(env, this, replicas.values(), management);
         managers.add(
@@ -224,6 +233,30 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             // The thread may be that of a statement, which survives other failed checks.
             throw broken.fatal();
         }
+    }
+
+    @Override
+    public @Nullable RegionReply readHere(
+            ByteSlice key, Function<RegionHeader, RegionRequest> request, long timeoutNanos) {
+        RegionReplica replica = closed ? null : replicaOf(key);
+        if (replica == null) {
+            return null;
+        }
+        RegionDescriptor region = replica.descriptor();
+        if (!region.range().contains(key)) {
+            return null;
+        }
+        try {
+            return replica.readHere(
+                    request.apply(new RegionHeader(region.id(), region.epoch())), timeoutNanos);
+        } catch (InvariantBroken broken) {
+            throw broken.fatal();
+        }
+    }
+
+    @Override
+    public @Nullable StaleSnapshot staleSnapshot() {
+        return closer.snapshot();
     }
 
     @Override
@@ -290,9 +323,16 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final class ComingAndGoing implements ReplicaContext.Births {
         /// Opening a group touches the disk, so it is done elsewhere.
         @Override
-        public void born(List<RegionDescriptor> born, Timestamp newestRead, boolean parentLed) {
+        public void born(
+                List<RegionDescriptor> born,
+                Timestamp newestRead,
+                Timestamp closedAt,
+                boolean parentLed) {
             NodeId leader = parentLed ? env.node() : null;
-            env.tasks().start("open-regions", () -> born.forEach(r -> open(r, newestRead, leader)));
+            env.tasks()
+                    .start(
+                            "open-regions",
+                            () -> born.forEach(r -> open(r, newestRead, closedAt, leader)));
         }
 
         @Override
@@ -303,7 +343,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     }
 
     /// @param leader who should lead it first; null if nobody in particular
-    private void open(RegionDescriptor region, Timestamp newestRead, @Nullable NodeId leader) {
+    private void open(
+            RegionDescriptor region,
+            Timestamp newestRead,
+            Timestamp closedAt,
+            @Nullable NodeId leader) {
         opening.lock();
         try {
             if (closed || replicas.containsKey(region.id())) {
@@ -315,6 +359,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 return;
             }
             RegionReplica replica = new RegionReplica(context, region, newestRead);
+            replica.closed().closeAt(closedAt, 0);
             RaftGroup group =
                     groups.open(
                             region.id().group(),

@@ -182,7 +182,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         limits,
                         files,
                         stages,
-                        new ClusterSessions(env, meta::nodes, new OwnSessions()));
+                        new ClusterSessions(env, meta::nodes, new OwnSessions()),
+                        regions);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
 

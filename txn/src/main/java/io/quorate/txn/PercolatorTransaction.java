@@ -3,6 +3,7 @@ package io.quorate.txn;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -52,6 +53,9 @@ final class PercolatorTransaction implements Transaction {
     private static final TransactionOptions READ_ONLY =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, true, true, 0);
 
+    private static final TransactionOptions STALE =
+            new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
+
     private static final long ABSENT = 1;
     private static final long DELETED = 2;
     private static final long NOT_NOTED = -1;
@@ -87,6 +91,9 @@ final class PercolatorTransaction implements Transaction {
 
     private boolean ended;
 
+    /// Also read by threads that fetch ahead.
+    private volatile boolean readsNearby;
+
     PercolatorTransaction(Services services, TransactionOptions options) {
         this.services = services;
         this.options = options;
@@ -100,6 +107,14 @@ final class PercolatorTransaction implements Transaction {
     static PercolatorTransaction at(Timestamp snapshot, Services services) {
         PercolatorTransaction reading = new PercolatorTransaction(services, READ_ONLY);
         reading.read = snapshot;
+        return reading;
+    }
+
+    /// One that reads this node's replicas at a closed timestamp. It asks no other node to begin.
+    static PercolatorTransaction stale(Timestamp snapshot, Services services) {
+        PercolatorTransaction reading = new PercolatorTransaction(services, STALE);
+        reading.readsNearby = true;
+        reading.beginAt(snapshot);
         return reading;
     }
 
@@ -124,6 +139,11 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public void setLockTimeout(long millis) {
         lockTimeoutMillis = millis;
+    }
+
+    @Override
+    public void setFollowerReads(boolean allowed) {
+        readsNearby = allowed;
     }
 
     @Override
@@ -152,18 +172,19 @@ final class PercolatorTransaction implements Transaction {
     }
 
     private TransactionAge age() {
-        if (age == null) {
-            checkRunning();
-            Timestamp start = services.oracle().next();
-            age =
-                    new TransactionAge(
-                            services.oracle(),
-                            services.env().clock(),
-                            start,
-                            services.env().clock().nanos());
-            services.running().began(start);
+        if (age != null) {
+            return age;
         }
-        return age;
+        checkRunning();
+        return beginAt(services.oracle().next());
+    }
+
+    private TransactionAge beginAt(Timestamp start) {
+        Clock clock = services.env().clock();
+        TransactionAge begun = new TransactionAge(services.oracle(), clock, start, clock.nanos());
+        age = begun;
+        services.running().began(start);
+        return begun;
     }
 
     // Reading.
@@ -225,7 +246,13 @@ final class PercolatorTransaction implements Transaction {
             Timestamp snapshot = readTimestamp();
             Supplier<Timestamp> source =
                     services.faults().readLatest() ? services.oracle()::next : () -> snapshot;
-            reader = new SnapshotReader(services.calls(), services.resolver(), source, keysRead);
+            reader =
+                    new SnapshotReader(
+                            services.calls(),
+                            services.resolver(),
+                            source,
+                            keysRead,
+                            () -> readsNearby);
         }
         return reader;
     }

@@ -11,6 +11,7 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.TxnStatus;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
@@ -33,6 +34,7 @@ import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Transactions of one node. Construct one per node: it also serves the node's deadlock detector.
 public final class Transactions implements TransactionManager {
@@ -108,6 +110,22 @@ public final class Transactions implements TransactionManager {
     @Override
     public Transaction readAt(Timestamp snapshot) {
         return PercolatorTransaction.at(snapshot, services);
+    }
+
+    @Override
+    public @Nullable Stale beginStale(long lagNanosMax) {
+        StaleSnapshot snapshot = services.calls().staleSnapshot();
+        return snapshot == null || snapshot.lagNanos() > lagNanosMax
+                ? null
+                : new Stale(
+                        PercolatorTransaction.stale(snapshot.timestamp(), services),
+                        snapshot.lagNanos());
+    }
+
+    @Override
+    public long staleLagNanos() {
+        StaleSnapshot snapshot = services.calls().staleSnapshot();
+        return snapshot == null ? Long.MAX_VALUE : snapshot.lagNanos();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.region.api;
 import io.quorate.common.bytes.ByteSlice;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the region of a key anywhere in the cluster and talks to its leader.
 public interface RegionClient {
@@ -16,6 +17,18 @@ public interface RegionClient {
     /// lock was not taken because the leader's disk is full.
     SendResult send(
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request);
+
+    /// As [#send] for a Get, Scan, ScanEach or RunProgram, with the same answer, but from this node's replica if it has
+    /// one. That first catches up with its leader, unless the read is not after a [#staleSnapshot].
+    default SendResult readNearby(
+            ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+        return send(key, timeoutNanos, request);
+    }
+
+    /// The newest one; null if there is none yet.
+    default @Nullable StaleSnapshot staleSnapshot() {
+        return null;
+    }
 
     /// The region that holds a key, as far as known now. Its borders may change before a request arrives:
     /// that gets [SendResult.Regroup].

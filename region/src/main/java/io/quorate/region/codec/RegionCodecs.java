@@ -226,7 +226,7 @@ public final class RegionCodecs {
                 getTime(in));
     }
 
-    private static <T> Codec<T> of(Put<T> put, Get<T> get) {
+    static <T> Codec<T> of(Put<T> put, Get<T> get) {
         return new Codec<>() {
             @Override
             public void write(T value, ByteWriter out) {

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// committed by then is applied; take the snapshot; check that the borders are still those the request was routed by.
 /// The last comes last because a split may be applied at any moment before: after it the keys may
 /// have been written elsewhere.
+///
+/// For a [follower read][FollowerReads] the leader takes the steps before the snapshot ([#readIndex]), and the follower
+/// the others ([#onFollower]).
 final class ReadPipeline {
     private final ReplicaContext context;
     private final RaftGroup group;
@@ -48,6 +51,7 @@ final class ReadPipeline {
     private final Leadership leadership;
     private final ReadGuard guard;
     private final ReadAhead ahead;
+    private final boolean isOnFollower;
 
     ReadPipeline(
             ReplicaContext context,
@@ -63,6 +67,33 @@ final class ReadPipeline {
         this.leadership = leadership;
         this.guard = guard;
         this.ahead = new ReadAhead(context, group, machine);
+        this.isOnFollower = false;
+    }
+
+    private ReadPipeline(ReadPipeline onLeader) {
+        context = onLeader.context;
+        group = onLeader.group;
+        machine = onLeader.machine;
+        routing = onLeader.routing;
+        leadership = onLeader.leadership;
+        guard = onLeader.guard;
+        ahead = onLeader.ahead;
+        isOnFollower = true;
+    }
+
+    /// Reads whatever is applied here: the caller knows that it is enough.
+    ReadPipeline onFollower() {
+        return new ReadPipeline(this);
+    }
+
+    /// A replica that has applied up to the returned index has every version of the range up to `read`, or its lock. Zero
+    /// if this one cannot tell.
+    long readIndex(RegionHeader header, KeyRange range, Timestamp read, Deadline deadline) {
+        if (confirm(header, read, () -> guard.obstacle(range, read), deadline) != null) {
+            return 0;
+        }
+        long index = machine.appliedIndex();
+        return routing.staleEpoch(header) == null ? index : 0;
     }
 
     RegionReply get(RegionRequest.Get request, Deadline deadline) {
@@ -149,7 +180,7 @@ final class ReadPipeline {
 
     /// Runs a program over what of the range lies in this region; its beginning must lie here.
     RegionReply runProgram(RegionRequest.RunProgram request, Deadline deadline) {
-        if (leadership.current() == null) {
+        if (!isOnFollower && leadership.current() == null) {
             ahead.missed(request, view(request.read(), request.resolved(), request.committed()));
         }
         try (KnownRows.Look look = machine.known().look()) {
@@ -279,6 +310,27 @@ final class ReadPipeline {
             Supplier<ReadGuard.@Nullable Publication> obstacle,
             Deadline deadline,
             Function<EngineSnapshot, RegionReply> answer) {
+        long replacements = machine.replacements();
+        RegionError refusal = isOnFollower ? null : confirm(header, read, obstacle, deadline);
+        if (refusal != null) {
+            return refusal;
+        }
+        context.metrics().reads().increment();
+        try (EngineSnapshot snapshot = context.engine().snapshot()) {
+            if (replacements % 2 != 0 || machine.replacements() != replacements) {
+                return new RegionError.ServerBusy("the replica is being replaced or removed");
+            }
+            RegionError moved = routing.staleEpoch(header);
+            return moved != null ? moved : answer.apply(snapshot);
+        }
+    }
+
+    /// Null once what is applied here may be read at that timestamp.
+    private @Nullable RegionError confirm(
+            RegionHeader header,
+            Timestamp read,
+            Supplier<ReadGuard.@Nullable Publication> obstacle,
+            Deadline deadline) {
         Env env = context.env();
         RegionError stale = routing.staleEpoch(header);
         if (stale != null) {
@@ -291,7 +343,6 @@ final class ReadPipeline {
         if (!reign.isSynced()) {
             return new RegionError.ServerBusy("the new leader has no timestamp yet");
         }
-        context.metrics().reads().increment();
         guard.read(read);
         for (var ahead = obstacle.get(); ahead != null; ahead = obstacle.get()) {
             if (ahead.gone().await(env, deadline.leftNanos()) == null) {
@@ -309,10 +360,7 @@ final class ReadPipeline {
                 case ReadResult.Ready _ -> {}
             }
         }
-        try (EngineSnapshot snapshot = context.engine().snapshot()) {
-            RegionError moved = routing.staleEpoch(header);
-            return moved != null ? moved : answer.apply(snapshot);
-        }
+        return null;
     }
 
     private ReadView view(Timestamp read, List<Timestamp> resolved, List<CommittedTxn> committed) {

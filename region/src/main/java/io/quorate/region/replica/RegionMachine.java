@@ -23,6 +23,7 @@ import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class RegionMachine implements StateMachine {
     private volatile Retention retention;
     private volatile Applied applied;
     private volatile long durableIndex;
+    private final AtomicLong replacements = new AtomicLong();
     private volatile @Nullable Membership members;
 
     /// Told by the applying thread, in log order; must not block.
@@ -120,6 +122,11 @@ final class RegionMachine implements StateMachine {
 
     RegionSize size() {
         return size;
+    }
+
+    /// Odd while a snapshot is installed, and from when the replica is destroyed.
+    long replacements() {
+        return replacements.get();
     }
 
     Retention retention() {
@@ -209,6 +216,7 @@ final class RegionMachine implements StateMachine {
     /// The records go first: a crash leaves either a whole region or data that belongs to none.
     @Override
     public void destroy() {
+        replacements.incrementAndGet();
         EngineBatch records = new EngineBatch();
         RegionRecords.delete(records, descriptor.id());
         engine.write(records);
@@ -224,7 +232,9 @@ final class RegionMachine implements StateMachine {
     public void install(SnapshotSource snapshot) {
         installing.lock();
         try {
+            replacements.incrementAndGet();
             replace(snapshot);
+            replacements.incrementAndGet();
         } finally {
             installing.unlock();
         }

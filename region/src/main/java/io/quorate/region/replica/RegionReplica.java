@@ -19,6 +19,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.command.CheckTxnStatusCommand;
 import io.quorate.region.command.CommitCommand;
 import io.quorate.region.command.PessimisticRollbackCommand;
@@ -58,6 +59,7 @@ public final class RegionReplica {
     private final Leadership leadership = new Leadership();
     private final LockWaiters waiters = new LockWaiters();
     private final ReadGuard guard;
+    private final ClosedTimestamp closed;
     private final RegionLoad load = new RegionLoad();
     private volatile @Nullable Opened opened;
 
@@ -76,6 +78,7 @@ public final class RegionReplica {
         guard = new ReadGuard(newestRead);
         machine = new RegionMachine(context, descriptor, new MachineListener());
         sweeper = new Sweeper(context, machine);
+        closed = new ClosedTimestamp(machine::appliedIndex);
     }
 
     /// A region that other stores have made this one a member of: it waits for a snapshot.
@@ -116,6 +119,10 @@ public final class RegionReplica {
 
     public RegionLoad load() {
         return load;
+    }
+
+    public ClosedTimestamp closed() {
+        return closed;
     }
 
     /// Whether this replica leads.
@@ -184,6 +191,28 @@ public final class RegionReplica {
             // It is thrown where keys are read: never once a command is proposed.
             return new RegionError.ServerBusy(error.message());
         }
+    }
+
+    /// See [FollowerReads].
+    public @Nullable RegionReply readHere(RegionRequest request, long timeoutNanos) {
+        Opened open = opened;
+        if (open == null) {
+            return null;
+        }
+        Env env = context.env();
+        RegionReply reply =
+                new FollowerReads(env, open.group, machine, closed, open.reads.onFollower())
+                        .read(request, Deadline.in(env, timeoutNanos));
+        if (reply instanceof RegionReply.Answer) {
+            context.metrics().followerReads().increment();
+        }
+        return reply;
+    }
+
+    /// See [ReadPipeline#readIndex].
+    public long readIndex(ReadIndexRequest.Span span, Timestamp read, Deadline deadline) {
+        Opened open = opened;
+        return open == null ? 0 : open.reads.readIndex(span.header(), span.range(), read, deadline);
     }
 
     private RegionReply answer(Opened open, RegionRequest request, long timeoutNanos) {
@@ -386,7 +415,7 @@ public final class RegionReplica {
             if (open != null) {
                 waiters.rerouteAll(open.routing.epochNotMatch());
             }
-            context.births().born(newRegions, guard.newestRead(), isLeading());
+            context.births().born(newRegions, guard.newestRead(), closed.get(), isLeading());
         }
 
         @Override

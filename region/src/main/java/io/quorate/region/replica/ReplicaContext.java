@@ -43,8 +43,13 @@ public record ReplicaContext(
     /// Takes what comes and goes. The regions a split made: they are in the engine and wait to be opened. Must not block.
     public interface Births {
         /// @param newestRead up to where the parent was read here
+        /// @param closed the parent's [ClosedTimestamp]
         /// @param parentLed whether the parent was led from here
-        void born(List<RegionDescriptor> regions, Timestamp newestRead, boolean parentLed);
+        void born(
+                List<RegionDescriptor> regions,
+                Timestamp newestRead,
+                Timestamp closed,
+                boolean parentLed);
 
         /// This store does not belong to the region any more and holds nothing of it.
         void destroyed(RegionId region);

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// What the replicas of a store count together.
 public record ReplicaMetrics(
         LongAdder reads,
+        LongAdder followerReads,
         LongAdder commands,
         LongAdder onePhaseCommits,
         LongAdder lockWaits,
@@ -15,6 +16,7 @@ public record ReplicaMetrics(
     public static ReplicaMetrics of(Metrics metrics) {
         return new ReplicaMetrics(
                 metrics.counter("quorate_region_reads_total"),
+                metrics.counter("quorate_region_follower_reads_total"),
                 metrics.counter("quorate_region_commands_total"),
                 metrics.counter("quorate_region_one_phase_commits_total"),
                 metrics.counter("quorate_region_lock_waits_total"),

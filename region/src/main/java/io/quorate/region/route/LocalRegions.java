@@ -1,10 +1,15 @@
 package io.quorate.region.route;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StaleSnapshot;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The regions of the router's own node, which it calls without the network in between.
 public interface LocalRegions {
@@ -13,4 +18,15 @@ public interface LocalRegions {
 
     /// The replicas here whose regions meet `range`, in key order.
     List<RegionLocation> locate(KeyRange range);
+
+    /// Answers a read from the replica here that holds `key`. Null where the leader has to.
+    default @Nullable RegionReply readHere(
+            ByteSlice key, Function<RegionHeader, RegionRequest> request, long timeoutNanos) {
+        return null;
+    }
+
+    /// See [io.quorate.region.api.RegionClient#staleSnapshot].
+    default @Nullable StaleSnapshot staleSnapshot() {
+        return null;
+    }
 }

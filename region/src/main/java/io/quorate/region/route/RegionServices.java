@@ -6,6 +6,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.codec.RegionCodecs;
 import java.util.List;
 
@@ -30,6 +31,10 @@ public final class RegionServices {
     /// The asked store's replica of the first key of a range, with the size of its part of the range; empty if it has none.
     public static final Service<KeyRange, List<RegionStatus>> STATUS =
             new Service<>("region-status", RegionCodecs.LOCATE_REQUEST, RegionCodecs.STATUS_REPLY);
+
+    /// For reads on followers.
+    public static final Service<ReadIndexRequest, List<Long>> READ_INDEX =
+            new Service<>("region-read-index", ReadIndexRequest.CODEC, ReadIndexRequest.REPLY);
 
     private RegionServices() {}
 }

@@ -134,6 +134,11 @@ final class SessionStatements {
 
     Statement show() {
         int position = tokens.next().position();
+        if (tokens.atWord("regions") && !tokens.peek(1).is(".")) {
+            tokens.next();
+            return new SessionStatement.ShowRegions(
+                    tokens.accept("from", "table") ? grammar.names.qualified() : null, position);
+        }
         String name = settingNameOrAll();
         return name.equals("nodes")
                 ? new SessionStatement.ShowNodes(position)

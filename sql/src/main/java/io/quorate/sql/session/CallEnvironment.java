@@ -14,8 +14,10 @@ import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.sequence.SequenceCache;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.Interval;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -292,6 +294,13 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     public @Nullable Object describe(String function, @Nullable Object[] arguments) {
         if (function.equals("quorate_txn_status")) {
             return outcomeOf(String.valueOf(arguments[0]));
+        }
+        if (function.equals("quorate_read_lag")) {
+            return new Interval(0, 0, transactions.readLagNanos() / 1_000);
+        }
+        if (RelationSizes.answers(function)) {
+            return new RelationSizes(services.regions(), schema, services.database())
+                    .call(function, arguments);
         }
         return services.catalogFunctions()
                 .call(function, arguments, schema, session.searchPath(), session.format());

@@ -238,6 +238,7 @@ final class Cursors implements PortalOwner {
         return utility == null
                 || Utilities.endsFailure(utility)
                 || utility instanceof Fetch
+                || utility instanceof SessionStatement.ShowRegions
                 || utility instanceof UtilityStatement.CloseCursor
                 || utility instanceof UtilityStatement.Deallocate
                 || utility instanceof SessionStatement.ShowNodes

@@ -140,12 +140,16 @@ final class RowPortal implements QueryPortal {
     private void begin(boolean inParts) {
         transactions.requireUsable();
         boolean mayRunAlone = session.takeSyncExpected() && transactions.isFresh();
-        services.schemas().refresh();
-        CompiledPlan ready = planFor(transactions.schema());
+        transactions.refreshSchema();
+        Schema schema = transactions.schema();
+        CompiledPlan ready = planFor(schema);
         if (ready.physical().writes() && transactions.isReadOnly()) {
             throw new QuorateException(
                     ErrorCode.READ_ONLY_SQL_TRANSACTION,
                     "cannot execute " + ready.physical().kind() + " in a read-only transaction");
+        }
+        if (!ready.physical().writes() && (mayRunAlone || transactions.isReadOnly())) {
+            transactions.beginStaleIfAllowed(schema);
         }
         if (!ready.physical().writes() || (inParts && session.isInBlock() && ready.canStream())) {
             beginQuery(inParts);

@@ -50,6 +50,12 @@ final class SchemaGuard {
         fixed = schema;
     }
 
+    /// As [#fix], with a schema that is known to be the snapshot's.
+    void fixConfirmed(Schema schema) {
+        fixed = schema;
+        isConfirmed = true;
+    }
+
     /// Null if the transaction has written no shared table.
     @Nullable SchemaPin pin() {
         return pin;

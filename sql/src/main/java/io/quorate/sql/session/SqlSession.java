@@ -522,7 +522,7 @@ public final class SqlSession implements Session {
 
     /// Catches up with schema changes that this node may have missed.
     void refreshSchema() {
-        services.schemas().refresh();
+        transactions.refreshSchema();
     }
 
     Workspaces workspaces() {

@@ -15,6 +15,7 @@ import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
@@ -52,6 +53,9 @@ final class TransactionState {
 
     private int hiddenRows;
     private long number;
+
+    /// The age of a stale transaction's snapshot when it began; 0 for any other.
+    private long readLagNanos;
 
     /// @param bytes of this savepoint and those before it
     private record Savepoint(
@@ -141,6 +145,8 @@ final class TransactionState {
         if (open == null) {
             startImplicit();
             open = manager.begin(options(false, lockMode()));
+            open.setFollowerReads(
+                    settings.forStatements().readConsistency() != ReadConsistency.LEADER);
             transaction = open;
             beginWith(bound);
             firstStatement = true;
@@ -150,6 +156,49 @@ final class TransactionState {
         }
         firstStatement = false;
         return open;
+    }
+
+    /// Before a query that is its whole transaction, or the first of a read-only one: begins that on a stale snapshot,
+    /// if the session allows it and there is one with the schema that the query was bound against.
+    void beginStaleIfAllowed(Schema bound) {
+        if (transaction != null || !isStaleAllowed() || bound.temporaryNamespace() != null) {
+            return;
+        }
+        TransactionManager.Stale stale = manager.beginStale(stalenessNanosMax());
+        if (stale == null) {
+            return;
+        }
+        startImplicit();
+        transaction = stale.transaction();
+        if (schemas.store().version(stale.transaction()) == bound.version()) {
+            guard.fixConfirmed(temporary.under(bound));
+            readLagNanos = stale.lagNanos();
+            firstStatement = true;
+        } else {
+            transaction = null;
+            stale.transaction().rollback();
+        }
+    }
+
+    /// Catches up with schema changes that this node may have missed. That needs other nodes, so not while it may
+    /// read stale data without them.
+    void refreshSchema() {
+        if (readLagNanos == 0
+                && !(isStaleAllowed() && manager.staleLagNanos() <= stalenessNanosMax())) {
+            schemas.refresh();
+        }
+    }
+
+    long readLagNanos() {
+        return readLagNanos;
+    }
+
+    private boolean isStaleAllowed() {
+        return settings.forStatements().readConsistency() == ReadConsistency.STALE;
+    }
+
+    private long stalenessNanosMax() {
+        return settings.forStatements().stalenessMillisMax() * 1_000_000;
     }
 
     /// Begins a transaction to load rows into a table, which ends with that. Where other rows have no say in
@@ -375,6 +424,7 @@ final class TransactionState {
 
     private void forget(boolean committed) {
         number++;
+        readLagNanos = 0;
         transaction = null;
         changes = null;
 

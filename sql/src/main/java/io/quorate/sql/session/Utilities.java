@@ -2,12 +2,16 @@ package io.quorate.sql.session;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionClient;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.SessionStatement;
@@ -30,6 +34,7 @@ final class Utilities {
 
     private final SettingStatements settings;
     private final TransactionState transactions;
+    private final RegionClient regions;
     private final SchemaStatements schemaStatements;
     private final IntegrityStatements integrity;
     private final NodeStatements nodes;
@@ -48,6 +53,7 @@ final class Utilities {
 
         this.settings = new SettingStatements(session, settings, transactions);
         this.transactions = transactions;
+        regions = services.regions();
         schemaStatements = new SchemaStatements(session, services, transactions);
         integrity = new IntegrityStatements(session, services, transactions, schemaStatements);
         nodes = new NodeStatements(services.meta(), transactions);
@@ -71,8 +77,8 @@ final class Utilities {
 
     /// False for statements that also work on a node that is cut off from its cluster.
     static boolean needsSchema(Statement statement) {
-        return !(statement instanceof TransactionStatement
-                || statement instanceof SessionStatement);
+        return !(statement instanceof TransactionStatement || statement instanceof SessionStatement)
+                || (statement instanceof SessionStatement.ShowRegions show && show.table() != null);
     }
 
     /// A statement that restarts sends its notices again.
@@ -83,6 +89,7 @@ final class Utilities {
     /// The columns a statement returns; null for none.
     @Nullable List<OutputColumn> columnsOf(Statement statement) {
         return switch (statement) {
+            case SessionStatement.ShowRegions _ -> RegionListing.COLUMNS;
             case SessionStatement.Show show -> settings.showColumns(show.name());
             case SessionStatement.ShowNodes _ -> NodeStatements.COLUMNS;
             case UtilityStatement.Explain explain ->
@@ -124,6 +131,7 @@ final class Utilities {
         return switch (statement) {
             case TransactionStatement transaction -> done(transaction(transaction));
             case SessionStatement.Set set -> done(settings.set(set));
+            case SessionStatement.ShowRegions show -> showRegions(show.table());
             case SessionStatement.Show show -> settings.show(show.name());
             case SessionStatement.Reset reset -> done(settings.reset(reset.name()));
             case SessionStatement.Discard discard -> done(discard(discard));
@@ -289,6 +297,13 @@ final class Utilities {
             schemaStatements.analyze(vacuum.targets());
         }
         return vacuum.vacuum() ? "VACUUM" : "ANALYZE";
+    }
+
+    private UtilityResult showRegions(@Nullable QualifiedName name) {
+        Schema schema = transactions.schema();
+        Relation table = name == null ? null : schemaStatements.requireRelation(name, schema);
+        return new UtilityResult.Rows(
+                RegionListing.rows(regions, schema, table, session.format()), "SHOW");
     }
 
     private void warn(String sqlState, String message) {

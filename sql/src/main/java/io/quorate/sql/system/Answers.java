@@ -103,15 +103,6 @@ record Answers(CatalogNames names, Definitions definitions) {
                     "pg_statistics_obj_is_visible" ->
                     null;
             case "shobj_description" -> null;
-            case "pg_relation_size",
-                    "pg_total_relation_size",
-                    "pg_table_size",
-                    "pg_indexes_size",
-                    "pg_database_size_name",
-                    "pg_database_size_oid",
-                    "pg_tablespace_size_name",
-                    "pg_tablespace_size_oid" ->
-                    null;
             default ->
                     throw new QuorateException(
                             ErrorCode.UNDEFINED_FUNCTION,

@@ -33,6 +33,9 @@ public interface Transaction {
     /// An implementation that never waits ignores it.
     default void setLockTimeout(long millis) {}
 
+    /// Whether later reads may go to this node's replicas instead of the leaders. They see the same either way.
+    default void setFollowerReads(boolean allowed) {}
+
     @Nullable ByteSlice get(ByteSlice key);
 
     /// The keys that have a value, with it.

@@ -1,6 +1,7 @@
 package io.quorate.txn.api;
 
 import io.quorate.tso.api.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /// Begins transactions on this node.
 public interface TransactionManager {
@@ -14,6 +15,20 @@ public interface TransactionManager {
     /// @param snapshot the other's [Transaction#readTimestamp]: as long as that one runs, what there was
     ///     is kept
     Transaction readAt(Timestamp snapshot);
+
+    /// A read-only transaction on a recent snapshot, which this node's replicas serve without other nodes. Null if there
+    /// is no snapshot that holds all that was committed more than `lagNanosMax` ago.
+    default @Nullable Stale beginStale(long lagNanosMax) {
+        return null;
+    }
+
+    /// The lag that [#beginStale] would have now; [Long#MAX_VALUE] if there is no such snapshot.
+    default long staleLagNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    /// @param lagNanos the age of its snapshot when it began, at most
+    record Stale(Transaction transaction, long lagNanos) {}
 
     /// What became of a transaction whose commit had an unknown outcome, by the token in the error's
     /// detail. Decides it if it is still open and its time ran out.

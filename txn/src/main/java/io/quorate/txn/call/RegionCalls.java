@@ -16,6 +16,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StaleSnapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -55,6 +56,16 @@ public final class RegionCalls {
             ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
         Check.that(timeoutNanos > 0, "a request gets some time");
         return client.send(key, timeoutNanos, request);
+    }
+
+    /// See [RegionClient#readNearby].
+    public SendResult readNearby(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
+        return client.readNearby(key, TIMEOUT_NANOS, request);
+    }
+
+    /// See [RegionClient#staleSnapshot].
+    public @Nullable StaleSnapshot staleSnapshot() {
+        return client.staleSnapshot();
     }
 
     /// See [RegionClient#prepareCommit].

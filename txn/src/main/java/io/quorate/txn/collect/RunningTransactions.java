@@ -9,7 +9,7 @@ import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +24,25 @@ public final class RunningTransactions {
     private final Env env;
     private final Service<Question, Timestamp> service =
             new Service<>("oldest-transaction", new Questions(), new Answers());
-    private final Set<Timestamp> starts = ConcurrentHashMap.newKeySet();
+
+    /// How many started at each timestamp: stale readers share theirs.
+    private final Map<Timestamp, Integer> starts = new ConcurrentHashMap<>();
 
     public RunningTransactions(Env env) {
         this.env = env;
         env.network().serve(service, (_, _) -> oldest());
-        env.metrics().gauge("quorate_txn_running", () -> starts.size());
+        env.metrics()
+                .gauge(
+                        "quorate_txn_running",
+                        () -> starts.values().stream().mapToLong(count -> count).sum());
     }
 
     public void began(Timestamp start) {
-        starts.add(start);
+        starts.merge(start, 1, Integer::sum);
     }
 
     public void ended(Timestamp start) {
-        starts.remove(start);
+        starts.computeIfPresent(start, (_, count) -> count == 1 ? null : count - 1);
     }
 
     /// When the oldest one on a node started, [Timestamp#MAX] if none runs; null if the node does not
@@ -54,7 +59,7 @@ public final class RunningTransactions {
 
     private Timestamp oldest() {
         Timestamp oldest = Timestamp.MAX;
-        for (Timestamp start : starts) {
+        for (Timestamp start : starts.keySet()) {
             if (start.isBefore(oldest)) {
                 oldest = start;
             }

@@ -35,6 +35,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -67,18 +68,22 @@ public final class SnapshotReader {
     private final LockResolver resolver;
     private final Supplier<Timestamp> snapshot;
     private final LongAdder keysRead;
+    private final BooleanSupplier nearby;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Replaced under `lock`: parts of one read run side by side.
     private volatile Known learned = new Known(List.of(), List.of());
 
     /// @param snapshot the timestamp to read at; always the same one, but where a fault is being shown
+    /// @param nearby whether to read this node's replicas rather than the leaders
     public SnapshotReader(
             RegionCalls calls,
             LockResolver resolver,
             Supplier<Timestamp> snapshot,
-            LongAdder keysRead) {
+            LongAdder keysRead,
+            BooleanSupplier nearby) {
         this.keysRead = keysRead;
+        this.nearby = nearby;
         this.calls = calls;
         this.resolver = resolver;
         this.snapshot = snapshot;
@@ -394,7 +399,11 @@ public final class SnapshotReader {
     private @Nullable Answer ask(ByteSlice key, Function<RegionHeader, RegionRequest> request) {
         Backoff backoff = new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         for (int tries = 1; true; tries++) {
-            switch (calls.send(key, RegionCalls.TIMEOUT_NANOS, request)) {
+            SendResult sent =
+                    nearby.getAsBoolean()
+                            ? calls.readNearby(key, request)
+                            : calls.send(key, RegionCalls.TIMEOUT_NANOS, request);
+            switch (sent) {
                 case SendResult.Answered(Answer answer) -> {
                     return answer;
                 }

@@ -84,6 +84,7 @@ public final class CatalogCalls {
                     "pg_ts_dict_is_visible",
                     "pg_ts_parser_is_visible",
                     "pg_ts_template_is_visible",
+                    "quorate_read_lag",
                     "quorate_txn_status");
 
     private CatalogCalls() {}

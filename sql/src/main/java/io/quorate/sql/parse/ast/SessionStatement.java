@@ -1,6 +1,7 @@
 package io.quorate.sql.parse.ast;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The statements about settings and the state of the session.
 public sealed interface SessionStatement extends Statement {
@@ -32,6 +33,9 @@ public sealed interface SessionStatement extends Statement {
 
     /// @param name `all` for SHOW ALL
     record Show(String name, int position) implements SessionStatement {}
+
+    /// `SHOW REGIONS [FROM TABLE t]`: Quorate's own.
+    record ShowRegions(@Nullable QualifiedName table, int position) implements SessionStatement {}
 
     /// @param name `all` for RESET ALL
     record Reset(String name, int position) implements SessionStatement {}

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.service;
 
 import io.quorate.common.env.Env;
+import io.quorate.region.api.RegionClient;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.bind.Binder;
@@ -36,4 +37,5 @@ public record Services(
         ClientLimits limits,
         TemporaryFiles files,
         Stages stages,
-        ClusterSessions sessions) {}
+        ClusterSessions sessions,
+        RegionClient regions) {}

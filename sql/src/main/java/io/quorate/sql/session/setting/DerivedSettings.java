@@ -76,7 +76,11 @@ public final class DerivedSettings {
         Read last = read;
         if (last == null || last.version() != settings.version()) {
             String path = settings.require("search_path");
-            String stages = settings.require("distributed_queries");
+            // Stale reads must not need other nodes.
+            String stages =
+                    settings.require("read_consistency").equals("stale")
+                            ? "off"
+                            : settings.require("distributed_queries");
             last =
                     new Read(
                             settings.version(),

@@ -24,6 +24,9 @@ final class SettingCatalog {
     static final NumberRule TIMEOUT = new NumberRule(true, "ms", 0, 0x1p63);
     static final NumberRule WORK_MEMORY = new NumberRule(true, "kB", 64, Integer.MAX_VALUE);
 
+    /// Well below the time for which old versions are kept.
+    static final NumberRule STALENESS = new NumberRule(true, "ms", 0, 300_000);
+
     /// The values of `client_min_messages`, least severe first.
     static final List<String> MESSAGE_LEVELS =
             List.of(
@@ -78,10 +81,12 @@ final class SettingCatalog {
                 "postgres",
                 oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601"));
         applied("lock_timeout", "0", TIMEOUT);
+        applied("max_staleness", "10s", STALENESS);
         applied(
                 "plan_cache_mode",
                 "auto",
                 oneOf("auto", "force_generic_plan", "force_custom_plan"));
+        applied("read_consistency", "leader", oneOf("leader", "follower", "stale"));
         applied("search_path", "\"$user\", public", TEXT);
         applied("statement_timeout", "0", TIMEOUT);
         applied("TimeZone", "UTC", input -> Zones.setting(input.value()));

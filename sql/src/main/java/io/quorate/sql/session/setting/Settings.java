@@ -281,8 +281,8 @@ public final class Settings {
             throw new QuorateException(
                     code, "transaction read-write mode must be set before any query");
         }
-        if (key.equals("transaction_mode")) {
-            warn(code, "\"transaction_mode\" has no effect on a transaction that has run a query");
+        if (List.of("transaction_mode", "read_consistency", "max_staleness").contains(key)) {
+            warn(code, "\"" + key + "\" has no effect on a transaction that has run a query");
         }
     }
 

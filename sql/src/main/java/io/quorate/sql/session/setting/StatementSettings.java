@@ -2,6 +2,7 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /// The parsed values of the settings that every statement reads. A timeout of 0 means none.
@@ -15,7 +16,16 @@ public record StatementSettings(
         String planCacheMode,
         LockMode lockMode,
         Isolation isolation,
-        boolean isReadOnly) {
+        boolean isReadOnly,
+        ReadConsistency readConsistency,
+        long stalenessMillisMax) {
+    /// Which replicas answer reads, and how fresh.
+    public enum ReadConsistency {
+        LEADER,
+        FOLLOWER,
+        STALE
+    }
+
     /// About 30 years, so that a deadline in nanoseconds cannot overflow.
     private static final long TIMEOUT_MILLIS_MAX = 1_000_000_000_000L;
 
@@ -35,7 +45,9 @@ public record StatementSettings(
                 value.apply("transaction_isolation").equals("repeatable read")
                         ? Isolation.REPEATABLE_READ
                         : Isolation.READ_COMMITTED,
-                value.apply("transaction_read_only").equals("on"));
+                value.apply("transaction_read_only").equals("on"),
+                ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
+                SettingCatalog.STALENESS.amount(value.apply("max_staleness")));
     }
 
     private static long millis(String timeout) {

@@ -1,7 +1,10 @@
 package io.quorate.tests.clients;
 
+import io.quorate.common.memory.HeapBudget;
+import io.quorate.region.SplitConfig;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.StorageConfig;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -25,7 +28,12 @@ final class TestCluster implements AutoCloseable {
     private final LocalCluster cluster;
     private final List<Integer> ports;
 
+    /// `-Dquorate.regionBytes=2000` runs a suite on tiny regions.
     TestCluster() throws IOException {
+        this(Long.getLong("quorate.regionBytes", SplitConfig.STANDARD.regionBytesMax()));
+    }
+
+    TestCluster(long regionBytes) throws IOException {
         data = Files.createTempDirectory("quorate-clients");
         cluster =
                 LocalCluster.start(
@@ -35,7 +43,11 @@ final class TestCluster implements AutoCloseable {
                         NodeFaults.NONE,
                         (node, reason, cause) -> {
                             throw new AssertionError(node + " halts: " + reason, cause);
-                        });
+                        },
+                        HeapBudget.ofThisProcess().connectionsMax(),
+                        new StorageConfig(
+                                new SplitConfig(regionBytes, 0, 100_000_000L),
+                                StorageConfig.STANDARD.memoryBytes()));
         ports = cluster.listen(HOST, 0, true);
     }
 

@@ -8,6 +8,7 @@ import io.quorate.tests.sim.BankBook.Told;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
@@ -23,6 +24,7 @@ final class BankClient {
     private final String name;
     private final SimRandom random;
     private final BankBook book;
+    private final long openSinceNanos;
     private int transfers;
 
     BankClient(Cluster.Node node, String name, SimRandom random, BankBook book) {
@@ -30,6 +32,7 @@ final class BankClient {
         this.name = name;
         this.random = random;
         this.book = book;
+        openSinceNanos = node.env().clock().nanos();
     }
 
     /// One transfer with its entry in the ledger; true if it committed.
@@ -46,7 +49,7 @@ final class BankClient {
 
     /// Reads all accounts in one snapshot; true if it came to a total.
     boolean audit() {
-        Transaction transaction = node.transactions().begin(Statements.SNAPSHOT);
+        Transaction transaction = beginAudit();
         try {
             transaction.beginStatement();
             switch (random.nextInt(3)) {
@@ -61,6 +64,19 @@ final class BankClient {
         } finally {
             transaction.rollback();
         }
+    }
+
+    /// On leaders, on followers, or on a stale snapshot from after the bank opened.
+    private Transaction beginAudit() {
+        long lagNanosMax = (node.env().clock().nanos() - openSinceNanos) * 9 / 10;
+        TransactionManager.Stale stale =
+                random.chance(0.3) ? node.transactions().beginStale(lagNanosMax) : null;
+        if (stale != null) {
+            return stale.transaction();
+        }
+        Transaction fresh = node.transactions().begin(Statements.SNAPSHOT);
+        fresh.setFollowerReads(random.chance(0.5));
+        return fresh;
     }
 
     private Told carryOut(Transfer transfer) {

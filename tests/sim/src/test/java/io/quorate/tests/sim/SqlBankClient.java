@@ -74,6 +74,7 @@ final class SqlBankClient {
     /// Adds all accounts up in one statement, or in two of one snapshot; true if it came to a total.
     boolean audit() {
         try {
+            sql.execute("SET read_consistency = " + (random.chance(0.5) ? "leader" : "follower"));
             if (random.chance(0.5)) {
                 book.audited(sum("SELECT sum(balance)::bigint FROM account"), "in one statement");
             } else {

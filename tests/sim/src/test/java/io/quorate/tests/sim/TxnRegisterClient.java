@@ -58,6 +58,7 @@ final class TxnRegisterClient {
     }
 
     private void read(Transaction transaction, ByteSlice key, RegisterHistory.Call call) {
+        transaction.setFollowerReads(random.chance(0.5));
         transaction.beginStatement();
         long seen = BankKeys.numberOf(transaction.get(key));
         transaction.rollback();

@@ -2,9 +2,12 @@ package io.quorate.tests.sqllogic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.memory.HeapBudget;
+import io.quorate.region.SplitConfig;
 import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.StorageConfig;
 import io.quorate.tools.slt.SltReport;
 import io.quorate.tools.slt.SltRunner;
 import java.io.IOException;
@@ -46,7 +49,16 @@ class CorpusTest {
                         NodeFaults.NONE,
                         (node, reason, cause) -> {
                             throw new AssertionError(node + " halts: " + reason, cause);
-                        });
+                        },
+                        HeapBudget.ofThisProcess().connectionsMax(),
+                        new StorageConfig(
+                                new SplitConfig(
+                                        Long.getLong(
+                                                "quorate.regionBytes",
+                                                SplitConfig.STANDARD.regionBytesMax()),
+                                        0,
+                                        100_000_000L),
+                                StorageConfig.STANDARD.memoryBytes()));
         port = cluster.listen(HOST, 0, true).getFirst();
     }
 

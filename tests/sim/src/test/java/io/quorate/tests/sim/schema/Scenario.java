@@ -35,6 +35,10 @@ final class Scenario implements AutoCloseable {
         return world.machine(new NodeId(node));
     }
 
+    long metric(int node, String name) {
+        return cluster.node(new NodeId(node)).env().metrics().snapshot().getOrDefault(name, 0L);
+    }
+
     /// Moves the leader of the first region, which holds everything until it is split.
     void moveLeaderTo(int target) {
         Cluster.Node node = cluster.node(new NodeId(target));

@@ -1,0 +1,82 @@
+package io.quorate.region.replica;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.codec.ReadIndexRequest;
+import io.quorate.region.route.RegionServices;
+import io.quorate.tso.api.Timestamp;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Answers a read on any replica, with what the leader would answer.
+///
+/// At or before the [ClosedTimestamp] it reads at once. Otherwise it asks the leader for a read index, waits until that
+/// is applied, and reads then. Raft's read index alone is not enough: the leader must also know the read's timestamp,
+/// or it could commit below it in one phase.
+record FollowerReads(
+        Env env,
+        RaftGroup group,
+        RegionMachine machine,
+        ClosedTimestamp closed,
+        ReadPipeline reads) {
+    /// Null where the leader has to answer.
+    @Nullable RegionReply read(RegionRequest request, Deadline deadline) {
+        RegionHeader header = request.header();
+        return switch (request) {
+            case RegionRequest.Get get -> {
+                KeyRange keys =
+                        new KeyRange(
+                                Collections.min(get.keys()),
+                                Collections.max(get.keys()).successor());
+                yield catchUp(header, keys, get.read(), deadline) ? reads.get(get, deadline) : null;
+            }
+            case RegionRequest.Scan scan ->
+                    catchUp(header, scan.range(), scan.read(), deadline)
+                            ? reads.scan(scan, deadline)
+                            : null;
+            case RegionRequest.ScanEach scan -> {
+                KeyRange keys =
+                        new KeyRange(
+                                scan.ranges().getFirst().start(), scan.ranges().getLast().end());
+                yield catchUp(header, keys, scan.read(), deadline)
+                        ? reads.scanEach(scan, deadline)
+                        : null;
+            }
+            case RegionRequest.RunProgram run ->
+                    catchUp(header, run.range(), run.read(), deadline)
+                            ? reads.runProgram(run, deadline)
+                            : null;
+            default -> null;
+        };
+    }
+
+    private boolean catchUp(
+            RegionHeader header, KeyRange range, Timestamp read, Deadline deadline) {
+        if (!read.isAfter(closed.get())) {
+            return true;
+        }
+        NodeId leader = group.status().leader();
+        if (leader == null || leader.equals(env.node()) || deadline.leftNanos() == 0) {
+            return false;
+        }
+        ReadIndexRequest request =
+                new ReadIndexRequest(read, List.of(new ReadIndexRequest.Span(header, range)));
+        if (!(env.network().call(leader, RegionServices.READ_INDEX, request, deadline.leftNanos())
+                        instanceof CallResult.Answered<List<Long>>(List<Long> indexes))
+                || indexes.getFirst() == 0) {
+            return false;
+        }
+        if (machine.appliedIndex() < indexes.getFirst()) {
+            // Has the leader say at once what is committed, and waits until that is applied.
+            group.readIndexAnywhere().await(env, deadline.leftNanos());
+        }
+        return machine.appliedIndex() >= indexes.getFirst();
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.sql.ddl.region;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionStatus;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.row.KeyText;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of SHOW REGIONS.
+public final class RegionListing {
+    public static final List<OutputColumn> COLUMNS =
+            List.of(
+                    OutputColumn.computed("region", SqlType.INT8),
+                    OutputColumn.computed("start_key", SqlType.TEXT),
+                    OutputColumn.computed("end_key", SqlType.TEXT),
+                    OutputColumn.computed("leader", SqlType.INT4),
+                    OutputColumn.computed(
+                            "replicas",
+                            Check.present(SqlType.arrayOf(SqlType.INT4), "integers have arrays")),
+                    OutputColumn.computed("bytes", SqlType.INT8),
+                    OutputColumn.computed("requests_per_second", SqlType.INT8));
+
+    private RegionListing() {}
+
+    /// @param of the table whose regions are wanted, each with the table's bytes in it; null for all
+    public static List<@Nullable Object[]> rows(
+            RegionClient regions, Schema schema, @Nullable Relation of, SessionFormat format) {
+        List<KeyRange> ranges =
+                switch (of) {
+                    case null -> List.of(KeyRange.ALL);
+                    case TableDescriptor table -> Keys.ofTable(table);
+                    case TablePart part -> Keys.ofTable(part.table());
+                    case ViewDescriptor _, SystemView _ ->
+                            throw new QuorateException(
+                                    ErrorCode.WRONG_OBJECT_TYPE,
+                                    "\"" + of.name() + "\" is not a table");
+                };
+        Map<RegionId, RegionStatus> found = new LinkedHashMap<>();
+        for (KeyRange range : ranges) {
+            regions.describe(range)
+                    .forEach(status ->
+                            found.merge(status.region().id(), status, RegionListing::added));
+        }
+        KeyText keys = new KeyText(schema.tables(), format);
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        found.values().forEach(status -> rows.add(row(status, keys)));
+        return rows;
+    }
+
+    private static RegionStatus added(RegionStatus one, RegionStatus other) {
+        Long first = one.bytes();
+        Long second = other.bytes();
+        return new RegionStatus(
+                other.region(),
+                other.leader(),
+                first == null || second == null ? null : first + second,
+                other.requestsPerSecond());
+    }
+
+    private static @Nullable Object[] row(RegionStatus status, KeyText keys) {
+        RegionDescriptor region = status.region();
+        ByteSlice start = region.range().start();
+        ByteSlice end = region.range().end();
+        NodeId leader = status.leader();
+        return new @Nullable Object[] {
+            region.id().value(),
+            start.isEmpty() ? null : keys.of(start),
+            end == null ? null : keys.of(end),
+            leader == null ? null : (Long) (long) leader.value(),
+            SqlArray.of(
+                    SqlType.INT4,
+                    region.replicas().stream().map(node -> (long) node.value()).sorted().toList()),
+            status.bytes(),
+            leader == null ? null : status.requestsPerSecond()
+        };
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorate.sql.row;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnOrder;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.KeyEncoding;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Keys for people: `accounts/42` for a row, `accounts@accounts_name_idx/ann/…` for an index entry, and hexadecimal
+/// for what cannot be decoded.
+public final class KeyText {
+    private final Map<ByteSlice, Owner> byPrefix = new HashMap<>();
+    private final SessionFormat format;
+
+    private record Owner(TableDescriptor table, IndexDescriptor index) {}
+
+    public KeyText(Collection<TableDescriptor> tables, SessionFormat format) {
+        this.format = format;
+        for (TableDescriptor table : tables) {
+            table.indexes()
+                    .forEach(index ->
+                            byPrefix.put(
+                                    Keys.ofIndex(table, index).start(), new Owner(table, index)));
+        }
+    }
+
+    public String of(ByteSlice key) {
+        Owner owner =
+                key.length() < Keys.INDEX_PREFIX_BYTES
+                        ? null
+                        : byPrefix.get(key.slice(0, Keys.INDEX_PREFIX_BYTES));
+        if (owner == null) {
+            return hex(key);
+        }
+        IndexDescriptor index = owner.index();
+        StringBuilder text = new StringBuilder(owner.table().name());
+        if (!index.primary()) {
+            text.append('@').append(index.name());
+        }
+        List<ColumnDescriptor> columns = owner.table().columnsOf(index);
+        ByteSlice rest = Keys.withoutPrefix(key);
+        for (int i = 0; i < columns.size() && !rest.isEmpty(); i++) {
+            ByteReader in = new ByteReader(rest);
+            String value = valueOf(columns.get(i).type(), index.orders().get(i), rest, in);
+            if (value == null) {
+                break;
+            }
+            text.append('/').append(value);
+            rest = rest.slice(rest.length() - in.remaining());
+        }
+        return rest.isEmpty() ? text.toString() : text + "/" + hex(rest);
+    }
+
+    /// Null for a border that lies between values, and for types whose keys do not tell their values.
+    private @Nullable String valueOf(
+            SqlType type, ColumnOrder order, ByteSlice bytes, ByteReader in) {
+        if (!KeyEncoding.isExact(type)) {
+            return null;
+        }
+        try {
+            Object value = KeyParts.decode(type, order, bytes, in);
+            return value == null ? "NULL" : TypeText.encode(type, value, format);
+        } catch (CorruptBytes | QuorateException noValue) {
+            return null;
+        }
+    }
+
+    private static String hex(ByteSlice bytes) {
+        return "\\x" + HexFormat.of().formatHex(bytes.toByteArray());
+    }
+}
