@@ -14,10 +14,21 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.raftstore.driver.Applier;
+import io.quorate.raftstore.driver.LogWriter;
+import io.quorate.raftstore.driver.LoopEvent;
+import io.quorate.raftstore.driver.Opening;
+import io.quorate.raftstore.driver.RaftLoop;
+import io.quorate.raftstore.driver.Replica;
+import io.quorate.raftstore.driver.StoreMetrics;
+import io.quorate.raftstore.driver.WriteTask;
+import io.quorate.raftstore.liveness.LivenessLoop;
+import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.log.LogBatch;
 import io.quorate.raftstore.log.LogConfig;
 import io.quorate.raftstore.log.RaftLog;
+import io.quorate.raftstore.member.UnknownGroups;
 import io.quorate.raftstore.placement.LocalGroup;
 import io.quorate.raftstore.placement.PlacementLoop;
 import io.quorate.raftstore.raft.ConfState;
@@ -81,7 +92,7 @@ public final class RaftStore implements Closeable {
         this.files = new SnapshotFiles(env.disk());
         cleanSnapshots();
         this.sender = new SnapshotSender(env, config.snapshots());
-        this.unknown = new UnknownGroups(env, config);
+        this.unknown = new UnknownGroups(env, (long) config.electionTicks() * config.tickMillis());
         boolean first = log.isNew();
         this.livenessLoop =
                 new LivenessLoop(
@@ -114,7 +125,7 @@ public final class RaftStore implements Closeable {
             applierTasks.add(applier.start());
         }
         for (int number = 0; number < config.shards(); number++) {
-            RaftLoop loop = new RaftLoop(env, config, number, writer, files, this::forget);
+            RaftLoop loop = new RaftLoop(env, config.driver(), number, writer, files, this::forget);
             loops.add(loop);
             loopTasks.add(loop.start());
         }
@@ -203,7 +214,7 @@ public final class RaftStore implements Closeable {
     /// because this node was made a member. Every group that this node had must be open by now.
     public void onUnknownGroup(Joiner joiner) {
         note(log.metAll());
-        unknown.tell(joiner);
+        unknown.tell(joiner::invited);
     }
 
     /// Tells `joiner` of that group alone, which may be asked for before other groups are open.
@@ -247,10 +258,10 @@ public final class RaftStore implements Closeable {
                         : log.openGroup(group, loop.cache());
         Opening opening =
                 damaged
-                        ? Opening.ofDamaged(env, config, groupLog, livenessLoop.liveness())
+                        ? Opening.ofDamaged(env, config.driver(), groupLog, livenessLoop.liveness())
                         : Opening.of(
                                 env,
-                                config,
+                                config.driver(),
                                 group,
                                 born,
                                 stateMachine,

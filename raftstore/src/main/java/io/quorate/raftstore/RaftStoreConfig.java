@@ -2,6 +2,7 @@ package io.quorate.raftstore;
 
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.raftstore.driver.DriverConfig;
 import io.quorate.raftstore.liveness.SupportTimes;
 
 /// How a store runs its groups. The same on all stores of a cluster, save for the sizes.
@@ -46,6 +47,15 @@ public record RaftStoreConfig(
     /// How long stores support each other: one and a half election timeouts.
     SupportTimes supportTimes() {
         return SupportTimes.lasting(3L * electionTicks * tickMillis * NANOS_PER_MILLI / 2);
+    }
+
+    DriverConfig driver() {
+        return new DriverConfig(
+                tickMillis,
+                electionTicks,
+                heartbeatTicks,
+                entryCacheBytesMax / shards,
+                uncommittedBytesMax);
     }
 
     public static RaftStoreConfig standard(long clusterId) {

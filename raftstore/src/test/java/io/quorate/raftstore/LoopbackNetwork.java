@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Nodes of one process, each of which can be cut off. Messages go through their codec.
-final class LoopbackNetwork {
+public final class LoopbackNetwork {
     private final Map<NodeId, Port> ports = new ConcurrentHashMap<>();
     private final Set<NodeId> cutOff = ConcurrentHashMap.newKeySet();
 
-    Network port(NodeId node) {
+    public Network port(NodeId node) {
         Port port = new Port(node);
         ports.put(node, port);
         return port;

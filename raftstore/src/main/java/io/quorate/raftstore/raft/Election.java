@@ -15,10 +15,10 @@ final class Election {
 
     private static final long CONF_SCAN_PAGE_BYTES = 1 << 20;
 
-    private final Replica replica;
+    private final RaftState replica;
     private final Replication replication;
 
-    Election(Replica replica, Replication replication) {
+    Election(RaftState replica, Replication replication) {
         this.replica = replica;
         this.replication = replication;
     }
@@ -130,7 +130,7 @@ final class Election {
             replica.stay();
         }
         long term = preVote ? replica.term() + 1 : replica.term();
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         for (long voter : replica.tracker.members().quorum().voters()) {
             if (voter == replica.id) {
                 // The own vote counts once it is durable, like everybody's.

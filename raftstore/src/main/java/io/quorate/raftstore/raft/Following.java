@@ -2,16 +2,16 @@ package io.quorate.raftstore.raft;
 
 /// The follower's side of the log: taking over what the leader of the current term sends.
 final class Following {
-    private final Replica replica;
-    private final Membership membership;
+    private final RaftState replica;
+    private final ConfChanges membership;
 
-    Following(Replica replica, Membership membership) {
+    Following(RaftState replica, ConfChanges membership) {
         this.replica = replica;
         this.membership = membership;
     }
 
     void receiveAppend(Message.Append append) {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         if (append.index() < log.commit()) {
             // Everything up to the commit index agrees; tell the leader to go on from there.
             accept(append.from(), log.commit());
@@ -58,7 +58,7 @@ final class Following {
     /// A snapshot proves that its last entry is committed. The log is replaced only if it lacks that entry (Raft paper,
     /// figure 13). A snapshot whose configuration omits this replica is ignored.
     void receiveSnapshot(Message.InstallSnapshot install) {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         Snapshot snapshot = install.snapshot();
         if (snapshot.confState().toMembers().all().contains(replica.id)) {
             boolean covered =

@@ -7,13 +7,13 @@ import io.quorate.raftstore.raft.progress.Progress;
 /// comparisons, and one per member when a leader commits.
 ///
 /// Kept elsewhere, where they arise: no gap, no falling term and nothing replaced below the commit
-/// index ([RaftLog]); one vote a term ([Replica]); no campaign while a committed membership change
+/// index ([ReplicaLog]); one vote a term ([RaftState]); no campaign while a committed membership change
 /// is not applied ([Election]); one change at a time, and a joint configuration left only once it is
-/// in force ([Membership]); all promises wait for the disk ([Outbox]); reads only after a commit in
+/// in force ([ConfChanges]); all promises wait for the disk ([Outbox]); reads only after a commit in
 /// the term ([Reads]); what a follower acknowledged it still has ([Following]), and no leader
 /// forgets it ([Progress]).
 final class Invariants {
-    private final Replica replica;
+    private final RaftState replica;
     private long term;
     private long vote;
     private long leaderOfTerm;
@@ -23,14 +23,14 @@ final class Invariants {
     private long lastIndex;
     private long leaderTerm;
 
-    Invariants(Replica replica) {
+    Invariants(RaftState replica) {
         this.replica = replica;
         this.role = replica.role();
         remember();
     }
 
     void check() {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         Check.that(replica.term() >= term, "terms never fall: %s after %s", replica.term(), term);
         Check.that(log.commit() >= commit, "commit never falls: %s after %s", log.commit(), commit);
         Check.that(log.applied() >= applied, "applied never falls");
@@ -62,7 +62,7 @@ final class Invariants {
     }
 
     private void checkLeader() {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         boolean ledBefore = role == RaftRole.LEADER && replica.term() == term;
         Check.that(replica.vote() == replica.id, "a leader voted for itself");
         Check.that(replica.leader() == replica.id, "a leader follows itself");

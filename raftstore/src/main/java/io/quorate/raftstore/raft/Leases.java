@@ -25,7 +25,7 @@ final class Leases {
     /// @param commit what the member knew to be committed when it promised
     private record Promised(long epoch, long commit) {}
 
-    private final Replica replica;
+    private final RaftState replica;
     private final StoreSupport support;
 
     /// To whom this replica promised itself, in which term and for which epoch; [Raft#NONE] to nobody.
@@ -46,7 +46,7 @@ final class Leases {
     /// What this leader's lease rests on; another object whenever that changes.
     private @Nullable LeaseGrounds grounds;
 
-    Leases(Replica replica, StoreSupport support) {
+    Leases(RaftState replica, StoreSupport support) {
         this.replica = replica;
         this.support = support;
     }
@@ -213,7 +213,7 @@ final class Leases {
     /// Whether time may pass without this replica: nothing is under way, and whatever could need it
     /// comes as a message or as a change of support.
     boolean isQuiet() {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         if (log.commit() != log.lastIndex() || log.hasPendingSnapshot()) {
             return false;
         }

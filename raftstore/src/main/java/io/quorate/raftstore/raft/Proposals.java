@@ -11,11 +11,11 @@ import java.util.List;
 
 /// What clients ask a group to do, here or passed on to the leader.
 final class Proposals {
-    private final Replica replica;
+    private final RaftState replica;
     private final Replication replication;
-    private final Membership membership;
+    private final ConfChanges membership;
 
-    Proposals(Replica replica, Replication replication, Membership membership) {
+    Proposals(RaftState replica, Replication replication, ConfChanges membership) {
         this.replica = replica;
         this.replication = replication;
         this.membership = membership;

@@ -14,10 +14,10 @@ public final class Raft {
     public static final long NONE = 0;
 
     private final RaftConfig config;
-    private final Replica replica;
+    private final RaftState replica;
     private final Election election;
     private final Replication replication;
-    private final Membership membership;
+    private final ConfChanges membership;
     private final Reads reads;
     private final Proposals proposals;
     private final Steps steps;
@@ -36,9 +36,9 @@ public final class Raft {
     /// @param confState the membership as of the applied index
     public Raft(RaftConfig config, RaftStorage storage, HardState hardState, ConfState confState) {
         this.config = config;
-        this.replica = new Replica(config, new RaftLog(storage, hardState, config), hardState);
+        this.replica = new RaftState(config, new ReplicaLog(storage, hardState, config), hardState);
         this.replication = new Replication(replica);
-        this.membership = new Membership(replica, replication);
+        this.membership = new ConfChanges(replica, replication);
         this.election = new Election(replica, replication);
         this.reads = new Reads(replica, replication);
         this.proposals = new Proposals(replica, replication, membership);
@@ -163,7 +163,7 @@ public final class Raft {
 
     /// Whether [#ready()] has anything to hand out.
     public boolean hasReady() {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         return !replica.outbox.isEmpty()
                 || log.hasUnhandedWrites()
                 || log.hasCommittedToApply()
@@ -179,7 +179,7 @@ public final class Raft {
         if (reads.canStart()) {
             reads.startRound();
         }
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         SoftState softState = replica.softState();
         HardState hardState = replica.hardState();
         List<Entry> entries = log.entriesToWrite();
@@ -326,7 +326,7 @@ public final class Raft {
     }
 
     /// For tests that set the scene.
-    Replica replica() {
+    RaftState replica() {
         return replica;
     }
 

@@ -7,10 +7,10 @@ import io.quorate.common.check.Check;
 /// A leader may not serve before it has committed an entry of its own term: until then it does not
 /// know everything that its predecessors committed. Reads that come earlier wait.
 final class Reads {
-    private final Replica replica;
+    private final RaftState replica;
     private final Replication replication;
 
-    Reads(Replica replica, Replication replication) {
+    Reads(RaftState replica, Replication replication) {
         this.replica = replica;
         this.replication = replication;
     }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The leader's side of the log: taking entries, sending them, counting acknowledgements.
 final class Replication {
-    private final Replica replica;
+    private final RaftState replica;
 
-    Replication(Replica replica) {
+    Replication(RaftState replica) {
         this.replica = replica;
     }
 
@@ -100,7 +100,7 @@ final class Replication {
 
     /// Whether this leader has committed an entry of its own term.
     boolean committedInTerm() {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         return replica.isLeader() && log.termOrZero(log.commit()) == replica.term();
     }
 
@@ -239,7 +239,7 @@ final class Replication {
     }
 
     private void sendAppend(long peer, Progress progress, List<Entry> entries) {
-        RaftLog log = replica.log;
+        ReplicaLog log = replica.log;
         long previous = progress.next() - 1;
         progress.appendSent(entries.size(), EntryRun.payloadBytes(entries), log.commit());
         replica.outbox.send(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What to do with a message: first by its term, then by what this replica is.
 final class Steps {
-    private final Replica replica;
+    private final RaftState replica;
     private final Election election;
     private final Replication replication;
     private final Following following;
@@ -15,7 +15,7 @@ final class Steps {
     private final Proposals proposals;
 
     Steps(
-            Replica replica,
+            RaftState replica,
             Election election,
             Replication replication,
             Following following,

@@ -111,7 +111,7 @@ public final class SnapshotReceiver {
                     files.part(
                             new SnapshotFile.Head(
                                     key,
-                                    Members.of(offer.install().snapshot().confState()),
+                                    ConfStates.of(offer.install().snapshot().confState()),
                                     offer.install().snapshot().data()));
             receptions.put(
                     key.group(), new Reception(key, offer.install(), file, env.clock().nanos()));

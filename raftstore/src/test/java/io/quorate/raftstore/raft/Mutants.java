@@ -10,7 +10,7 @@ final class Mutants {
                             "a vote is taken back on stepping down within the term",
                             "CCF PR 8094",
                             "search birth",
-                            "Replica.java",
+                            "RaftState.java",
                             """
                                     if (newTerm > term) {
                             """,
@@ -45,7 +45,7 @@ final class Mutants {
                             "the hard state leaves the vote out",
                             "hashicorp/raft 661",
                             "search birth",
-                            "Replica.java",
+                            "RaftState.java",
                             "new HardState(term, vote, log",
                             "new HardState(term, Raft.NONE, log"),
                     new Mutant(
@@ -69,7 +69,7 @@ final class Mutants {
                             "the longer log wins, whatever its terms",
                             "Raft paper, figure 8",
                             "search figure8",
-                            "RaftLog.java",
+                            "ReplicaLog.java",
                             "return term > own || (term == own && index >= lastIndex());",
                             "return index >= lastIndex();"),
                     new Mutant(
@@ -178,14 +178,14 @@ final class Mutants {
                             "every append cuts off what follows it",
                             "Raft paper, figure 2",
                             "search led",
-                            "RaftLog.java",
+                            "ReplicaLog.java",
                             "if (!matches(entry.index(), entry.term())) {",
                             "if (entry.index() > commit) {"),
                     new Mutant(
                             "the previous entry is compared by index only",
                             "thesis, 3.5",
                             "search figure8",
-                            "RaftLog.java",
+                            "ReplicaLog.java",
                             """
                                     if (!matches(prevIndex, prevTerm)) {
                                         return false;\
@@ -205,21 +205,21 @@ final class Mutants {
                             "a durable mark counts whoever led then (ABA)",
                             "cockroach 124440",
                             "test RaftTest markOfAnEarlierLeaderIsIgnored",
-                            "RaftLog.java",
+                            "ReplicaLog.java",
                             "if (markTerm == leaderTerm) {",
                             "if (markTerm > 0) {"),
                     new Mutant(
                             "any matching append makes the whole log the leader's",
                             "cockroach 124440",
                             "test RaftTest markCarriesTheTermOnlyOfALeaderThatConfirmedTheWholeLog",
-                            "RaftLog.java",
+                            "ReplicaLog.java",
                             "if (lastIndex() == prevIndex + entries.size()) {",
                             "if (lastIndex() >= prevIndex) {"),
                     new Mutant(
                             "committed entries are applied before the own disk has them",
                             "thesis, 10.2.1",
                             "test RaftTest committedEntriesWaitForTheOwnDiskUnlessToldOtherwise",
-                            "RaftLog.java",
+                            "ReplicaLog.java",
                             "Math.min(commit, tail.first() - 1)",
                             "commit"),
                     new Mutant(
@@ -279,28 +279,28 @@ final class Mutants {
                             "a recovered joint configuration is left before it commits",
                             "camunda 60086",
                             "test RaftTest foundJointConfigurationIsLeftOnceAllThatWasFoundIsApplied",
-                            "Membership.java",
+                            "ConfChanges.java",
                             "replica.log.applied() >= replica.pendingConfIndex",
                             "replica.log.applied() >= 0"),
                     new Mutant(
                             "a change is taken while another is not applied",
                             "etcd 7280",
                             "test RaftTest secondMembershipChangeWaitsForTheFirst",
-                            "Membership.java",
+                            "ConfChanges.java",
                             "pendingConfIndex <= replica.log.applied()",
                             "pendingConfIndex <= replica.log.lastIndex()"),
                     new Mutant(
                             "a new leader forgets that a change may be under way",
                             "etcd-io/raft 456",
                             "scenario conf_change_after_election",
-                            "Replica.java",
+                            "RaftState.java",
                             "pendingConfIndex = log.lastIndex();",
                             "pendingConfIndex = 0;"),
                     new Mutant(
                             "a change takes effect when it is appended",
                             "etcd 7625, 11284",
                             "scenario joint_change",
-                            "Membership.java",
+                            "ConfChanges.java",
                             """
                                     replica.pendingConfIndex = replica.log.lastIndex();
                             """,
@@ -335,7 +335,7 @@ final class Mutants {
                             "reads outlive the leadership they were asked in",
                             "tikv 10347",
                             "test RaftTest readsOfALostLeadershipAreDropped",
-                            "Replica.java",
+                            "RaftState.java",
                             """
                                     rounds = new ReadRounds();
                                     leases\

@@ -52,7 +52,7 @@ final class SoupChecker {
             assertThat(known).as("leader of term %s", raft.term()).isEqualTo(raft.id());
             return;
         }
-        RaftLog log = raft.replica().log;
+        ReplicaLog log = raft.replica().log;
         for (long index = log.firstIndex(); index <= committed.size(); index++) {
             if (committedIn.get((int) index - 1) >= raft.term()) {
                 break;

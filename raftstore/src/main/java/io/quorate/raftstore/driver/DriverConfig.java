@@ -1,0 +1,11 @@
+package io.quorate.raftstore.driver;
+
+/// The part of [io.quorate.raftstore.RaftStoreConfig] that loops and cores need.
+///
+/// @param entryCacheBytesMax of one loop
+public record DriverConfig(
+        int tickMillis,
+        int electionTicks,
+        int heartbeatTicks,
+        long entryCacheBytesMax,
+        long uncommittedBytesMax) {}

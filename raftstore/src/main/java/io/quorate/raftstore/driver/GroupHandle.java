@@ -1,0 +1,150 @@
+package io.quorate.raftstore.driver;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.GroupStatus;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.ProposeResult;
+import io.quorate.raftstore.api.ReadResult;
+import io.quorate.raftstore.liveness.Lease;
+import io.quorate.raftstore.placement.LocalGroup;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// What everybody but the loop sees of a replica. Its methods run on the caller's thread: they post to
+/// the loop, or look at what the loop left here.
+public final class GroupHandle implements LocalGroup {
+    private final Replica replica;
+    private final RaftLoop loop;
+    private final Env env;
+    private volatile GroupStatus status;
+    private volatile @Nullable Lease lease;
+    private volatile @Nullable TransferRequest transferRequest;
+    private final LongAdder reads = new LongAdder();
+
+    GroupHandle(Replica replica, RaftLoop loop, Env env, GroupStatus status) {
+        this.replica = replica;
+        this.loop = loop;
+        this.env = env;
+        this.status = status;
+    }
+
+    @Override
+    public GroupId id() {
+        return replica.id();
+    }
+
+    @Override
+    public Promise<ProposeResult> propose(long expectedTerm, ByteSlice data) {
+        Check.that(!data.isEmpty(), "an empty entry is the leader's own");
+        Promise<ProposeResult> promise = new Promise<>();
+        loop.post(new LoopEvent.Proposed(replica, expectedTerm, data, promise));
+        if (loop.isStopped()) {
+            promise.complete(new ProposeResult.NotLeader(null));
+        }
+        return promise;
+    }
+
+    @Override
+    public Promise<ReadResult> readIndex() {
+        return read(false);
+    }
+
+    @Override
+    public Promise<ReadResult> readIndexAnywhere() {
+        return read(true);
+    }
+
+    private Promise<ReadResult> read(boolean anywhere) {
+        Promise<ReadResult> promise = new Promise<>();
+        loop.post(new LoopEvent.ReadAsked(replica, anywhere, promise));
+        if (loop.isStopped()) {
+            promise.complete(new ReadResult.NotLeader(null));
+        }
+        return promise;
+    }
+
+    /// The clock is read after the question came up, so that it does not matter how long this thread
+    /// stands still afterwards: what is read then holds everything that was committed at that moment.
+    /// Followers may have been told of a commit that is not applied here yet, hence the second half.
+    @Override
+    public boolean isReadable() {
+        reads.increment();
+        return holdsLease() && replica.appliedIndex() >= status.commitIndex();
+    }
+
+    /// Whether nobody else led a moment ago.
+    boolean holdsLease() {
+        Lease current = lease;
+        return current != null && current.holds(env.clock().bootNanos());
+    }
+
+    @Override
+    public Promise<ProposeResult> changeMembers(long expectedTerm, MemberChange change) {
+        Promise<ProposeResult> promise = new Promise<>();
+        loop.post(new LoopEvent.MembersAsked(replica, expectedTerm, change, promise));
+        if (loop.isStopped()) {
+            promise.complete(new ProposeResult.NotLeader(null));
+        }
+        return promise;
+    }
+
+    @Override
+    public void transferLeadership(NodeId target) {
+        transferRequest = new TransferRequest(target, env.clock().nanos());
+        handOver(target);
+    }
+
+    @Override
+    public @Nullable TransferRequest lastTransferRequest() {
+        return transferRequest;
+    }
+
+    @Override
+    public void evict(NodeId node) {
+        loop.post(new LoopEvent.EvictionAsked(replica, node));
+    }
+
+    @Override
+    public long reads() {
+        return reads.sum();
+    }
+
+    @Override
+    public @Nullable KeySpan keys() {
+        return replica.stateMachine().keys();
+    }
+
+    @Override
+    public void handOver(NodeId target) {
+        env.tasks()
+                .start(
+                        "hand-over",
+                        () -> {
+                            if (status.leading()) {
+                                replica.stateMachine().beforeHandOver();
+                            }
+                            loop.post(new LoopEvent.TransferAsked(replica, target));
+                        });
+    }
+
+    @Override
+    public GroupStatus status() {
+        return status;
+    }
+
+    /// For the loop, before anything of its round leaves the store.
+    void show(GroupStatus newStatus) {
+        status = newStatus;
+    }
+
+    /// For the loop, likewise: whoever votes for somebody else has ended its own lease before.
+    void lease(@Nullable Lease newLease) {
+        lease = newLease;
+    }
+}

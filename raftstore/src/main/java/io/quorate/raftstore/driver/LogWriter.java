@@ -1,0 +1,225 @@
+package io.quorate.raftstore.driver;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Mailbox;
+import io.quorate.common.env.Tasks;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.liveness.Probe;
+import io.quorate.raftstore.log.LogBatch;
+import io.quorate.raftstore.log.RaftLog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// The one thread that waits for the log's disk. While it syncs, the next tasks gather; they then
+/// share one record and one sync, together with those of loops that are in the middle of a round.
+public final class LogWriter {
+    private static final int TASKS_MAX = 1024;
+    private static final long IDLE_NANOS = 3_600_000_000_000L;
+
+    /// So long after the last write the writer leaves the mark that covers it, and lets go of what it
+    /// could not before.
+    private static final long IDLE_DELAY_NANOS = 100_000_000L;
+
+    /// A write waits so long at most for the rounds under way.
+    private static final long ROUNDS_NANOS_MAX = 200_000L;
+
+    /// A probe is passed on after a sync that ended within this time.
+    private static final long SYNC_AGE_NANOS_MAX = 400_000_000L;
+
+    /// So often a full disk is asked whether it has room again.
+    private static final long FULL_DELAY_NANOS = 200_000_000L;
+
+    private final Env env;
+    private final RaftLog log;
+    private final long writeBytesMax;
+
+    /// Told of groups whose old entries hold up the log.
+    private final Consumer<GroupId> heldUpBy;
+
+    private final Mailbox<Request> mailbox = new Mailbox<>();
+    private final ArrayDeque<WriteTask> waiting = new ArrayDeque<>();
+    private final List<Probe> probes = new ArrayList<>();
+
+    /// Loops that may have a task soon.
+    private final AtomicInteger rounds = new AtomicInteger();
+
+    /// Whether the end of a round is news although it brought no task.
+    private volatile boolean awaitsRounds;
+
+    private long lastSyncNanos;
+    private long lastTidyNanos;
+    private boolean stopping;
+
+    /// The oldest task does not fit on the disk.
+    private boolean stalled;
+
+    private sealed interface Request {
+        record Write(WriteTask task) implements Request {}
+
+        /// A round ended that had nothing to write.
+        record RoundEnded() implements Request {}
+
+        record Probed(Probe probe) implements Request {}
+
+        record Stop() implements Request {}
+    }
+
+    public LogWriter(Env env, RaftLog log, long writeBytesMax, Consumer<GroupId> heldUpBy) {
+        this.heldUpBy = heldUpBy;
+        this.env = env;
+        this.log = log;
+        this.writeBytesMax = writeBytesMax;
+        this.lastSyncNanos = env.clock().nanos();
+        this.lastTidyNanos = lastSyncNanos;
+    }
+
+    public Tasks.Task start() {
+        return env.tasks().startLoop("raft-log", this::run);
+    }
+
+    public void post(WriteTask task) {
+        mailbox.post(new Request.Write(task));
+    }
+
+    /// A loop began a round, at the end of which it may have a task.
+    void beginRound() {
+        rounds.incrementAndGet();
+    }
+
+    /// The loop's round is over.
+    void endRound(WriteTask task) {
+        rounds.decrementAndGet();
+        if (!task.isEmpty()) {
+            post(task);
+        } else if (awaitsRounds) {
+            mailbox.post(new Request.RoundEnded());
+        }
+    }
+
+    public void probe(Probe probe) {
+        mailbox.post(new Request.Probed(probe));
+    }
+
+    /// Ends the thread after everything posted before is written, or does not fit on the disk.
+    public void stop() {
+        mailbox.post(new Request.Stop());
+    }
+
+    private void run() {
+        try {
+            while (!stopping || !(waiting.isEmpty() || stalled)) {
+                gather(waitNanos());
+                if (!waiting.isEmpty()) {
+                    awaitRounds();
+                    writeSome();
+                }
+                passProbes();
+            }
+        } catch (RuntimeException | Error e) {
+            env.halt("the log writer failed", e);
+        }
+    }
+
+    /// What a loop will have to write in a moment costs no sync of its own if it is waited for.
+    private void awaitRounds() {
+        long deadline = env.clock().nanos() + ROUNDS_NANOS_MAX;
+        awaitsRounds = true;
+        while (rounds.get() > 0 && !stopping && !stalled) {
+            long left = deadline - env.clock().nanos();
+            if (left <= 0) {
+                break;
+            }
+            gather(left);
+        }
+        awaitsRounds = false;
+    }
+
+    private void gather(long waitNanos) {
+        List<Request> arrived = new ArrayList<>();
+        mailbox.drain(env, arrived, TASKS_MAX, waitNanos);
+        for (Request request : arrived) {
+            switch (request) {
+                case Request.Write write -> waiting.add(write.task());
+                case Request.RoundEnded _ -> {
+                    // Whoever waits for it looks again.
+                }
+                case Request.Probed(Probe probe) -> probes.add(probe);
+                case Request.Stop _ -> stopping = true;
+            }
+        }
+        if (arrived.isEmpty() && waiting.isEmpty()) {
+            fallIdle();
+        }
+        if (log.isFull() && env.clock().nanos() - lastTidyNanos >= FULL_DELAY_NANOS) {
+            tidyUp();
+        }
+    }
+
+    private void fallIdle() {
+        if (log.needsMark()) {
+            log.writeMark();
+        }
+        if (log.isMoving()) {
+            tidyUp();
+        }
+    }
+
+    private void tidyUp() {
+        log.tidyUp();
+        lastTidyNanos = env.clock().nanos();
+    }
+
+    private long waitNanos() {
+        if (stalled) {
+            return FULL_DELAY_NANOS;
+        }
+        if (!waiting.isEmpty()) {
+            return 0;
+        }
+        if (log.needsMark() || log.isMoving()) {
+            return IDLE_DELAY_NANOS;
+        }
+        return log.isFull() ? FULL_DELAY_NANOS : IDLE_NANOS;
+    }
+
+    /// Writes the oldest tasks, about as many as fit in one write, then tells the other stores what
+    /// waited for that, and the loops. What the disk has no room for waits, and all that comes after it.
+    private void writeSome() {
+        List<WriteTask> tasks = new ArrayList<>();
+        LogBatch batch = new LogBatch();
+        while (!waiting.isEmpty() && batch.entryBytes() < writeBytesMax) {
+            WriteTask task = waiting.remove();
+            tasks.add(task);
+            batch.addAll(task.batch());
+        }
+        stalled = !batch.isEmpty() && !log.write(batch);
+        if (stalled) {
+            tasks.reversed().forEach(waiting::addFirst);
+        } else {
+            lastSyncNanos = env.clock().nanos();
+            Mail promises = new Mail();
+            tasks.forEach(task -> promises.addAll(task.promises()));
+            promises.send(env.network());
+            for (WriteTask task : tasks) {
+                task.loop().post(new LoopEvent.Written(task));
+            }
+        }
+        tidyUp();
+        log.holdingUp().forEach(heldUpBy);
+    }
+
+    private void passProbes() {
+        if (probes.isEmpty()) {
+            return;
+        }
+        if (env.clock().nanos() - lastSyncNanos > SYNC_AGE_NANOS_MAX) {
+            log.writeSyncedMark();
+            lastSyncNanos = env.clock().nanos();
+        }
+        probes.forEach(Probe::pass);
+        probes.clear();
+    }
+}

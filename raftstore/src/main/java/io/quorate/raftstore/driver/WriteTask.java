@@ -1,0 +1,73 @@
+package io.quorate.raftstore.driver;
+
+import io.quorate.raftstore.log.EntriesItem;
+import io.quorate.raftstore.log.LogBatch;
+import io.quorate.raftstore.raft.LogMark;
+import io.quorate.raftstore.raft.Message;
+import io.quorate.raftstore.wire.SnapshotRequest.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What one round of a loop wants made durable, and what follows from it. Handed to the log writer
+/// and back.
+public final class WriteTask {
+    private final RaftLoop loop;
+    private final LogBatch batch = new LogBatch();
+    private final Mail promises = new Mail();
+    private final List<Release> releases = new ArrayList<>();
+
+    /// What may be done for a group once the write, and all before it, are durable.
+    ///
+    /// @param gated what the core gave a promise in: of a replica to itself, or held back until a
+    ///     snapshot is installed
+    /// @param begun the snapshot whose beginning was written
+    /// @param ended the snapshot whose end was written
+    record Release(
+            Replica replica,
+            @Nullable Key begun,
+            @Nullable EntriesItem entries,
+            List<Message> gated,
+            @Nullable LogMark mark,
+            @Nullable Key ended,
+            boolean destroyed) {
+        static Release ofEnd(Replica replica, Key ended) {
+            return new Release(replica, null, null, List.of(), null, ended, false);
+        }
+
+        /// Old entries lie elsewhere.
+        static Release ofMove(Replica replica, EntriesItem moved) {
+            return new Release(replica, null, moved, List.of(), null, null, false);
+        }
+
+        /// Nothing of the replica is left.
+        static Release ofDestruction(Replica replica) {
+            return new Release(replica, null, null, List.of(), null, null, true);
+        }
+    }
+
+    public WriteTask(RaftLoop loop) {
+        this.loop = loop;
+    }
+
+    RaftLoop loop() {
+        return loop;
+    }
+
+    public LogBatch batch() {
+        return batch;
+    }
+
+    /// What other stores may be told, by the log writer itself, once the write is durable.
+    Mail promises() {
+        return promises;
+    }
+
+    List<Release> releases() {
+        return releases;
+    }
+
+    public boolean isEmpty() {
+        return batch.isEmpty() && releases.isEmpty() && promises.isEmpty();
+    }
+}
