@@ -15,6 +15,7 @@ import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The two query protocols over one session. After an error in the extended one, everything up to the
@@ -31,6 +32,7 @@ final class Conversation {
     /// Which settings were compared with those reported last.
     private Map<String, String> settingsSeen = Map.of();
 
+    private final BooleanSupplier shuttingDown;
     private final Portals portals;
     private final CopyFlow copies;
     private @Nullable Prepared unnamed;
@@ -40,7 +42,12 @@ final class Conversation {
     private boolean idle = true;
 
     Conversation(
-            Session session, ConnectionIo io, ReplyWriter reply, Map<String, String> reported) {
+            Session session,
+            ConnectionIo io,
+            ReplyWriter reply,
+            Map<String, String> reported,
+            BooleanSupplier shuttingDown) {
+        this.shuttingDown = shuttingDown;
         this.session = session;
         this.io = io;
         this.reply = reply;
@@ -362,12 +369,23 @@ final class Conversation {
             // Nothing may go on from a transaction whose outcome nobody knows.
             throw error;
         }
+        if (shuttingDown.getAsBoolean()
+                && (error.code() == ErrorCode.QUERY_CANCELED
+                        || error.code() == ErrorCode.ADMIN_SHUTDOWN)) {
+            // Clients retry after 57P01, but not after a cancel.
+            throw terminated();
+        }
         reply.error("ERROR", error);
         if (copies.lostSynchronization()) {
             throw new QuorateException(
                     ErrorCode.PROTOCOL_VIOLATION,
                     "terminating connection because protocol synchronization was lost");
         }
+    }
+
+    static QuorateException terminated() {
+        return new QuorateException(
+                ErrorCode.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
     }
 
     private void functionCall() {

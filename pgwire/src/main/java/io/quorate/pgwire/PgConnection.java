@@ -195,15 +195,14 @@ final class PgConnection implements Client {
     }
 
     private void serve(Session session, Map<String, String> reported) {
-        Conversation conversation = new Conversation(session, io, reply, reported);
+        Conversation conversation =
+                new Conversation(session, io, reply, reported, () -> shuttingDown);
         try {
             boolean open = true;
             while (open) {
                 FrontendMessage message = conversation.awaitMessage();
                 if (shuttingDown) {
-                    throw new QuorateException(
-                            ErrorCode.ADMIN_SHUTDOWN,
-                            "terminating connection due to administrator command");
+                    throw Conversation.terminated();
                 }
                 open = session.attend(() -> takeRun(conversation, message));
             }

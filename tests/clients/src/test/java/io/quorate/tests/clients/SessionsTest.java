@@ -86,6 +86,16 @@ class SessionsTest {
     }
 
     @Test
+    void aStatementThatRunsWhenItsSessionIsEndedFailsWith57P01() throws SQLException {
+        try (Connection seen = connect(1, "ending")) {
+            String sql = "SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(600)";
+            SQLException failed =
+                    catchThrowableOfType(SQLException.class, () -> Rows.query(seen, sql));
+            assertThat(failed.getSQLState()).isEqualTo("57P01");
+        }
+    }
+
+    @Test
     void endWhereOthersWantThemTo() throws SQLException {
         try (Connection seen = connect(1, "ended");
                 Connection observer = connect(2, "observer")) {
