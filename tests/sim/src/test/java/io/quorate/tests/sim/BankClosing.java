@@ -134,6 +134,10 @@ final class BankClosing {
                                                     region.range(),
                                                     Timestamp.MAX,
                                                     LOCKS_MAX));
+            if (sent instanceof SendResult.Regroup) {
+                // The region has split, and the router knows now.
+                return locks();
+            }
             if (!(sent
                     instanceof SendResult.Answered(RegionReply.Locks(_, List<LockInfo> found)))) {
                 throw new AssertionError("no locks of " + region + ": " + sent);

@@ -154,7 +154,11 @@ class NodesSimTest {
         Cluster.Node first = cluster.node(new NodeId(1));
         for (int i = 1; i < 300; i++) {
             ByteSlice key = ByteSlice.utf8("z%03d".formatted(i));
-            world.run(first.env(), () -> new BankOpening(first).split(key));
+            world.run(
+                    first.env(),
+                    () ->
+                            Statements.patiently(
+                                    first.env(), () -> new BankOpening(first).split(key)));
         }
         long began = world.nowNanos();
         join(FOURTH);

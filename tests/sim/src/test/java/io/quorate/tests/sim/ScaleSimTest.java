@@ -48,7 +48,11 @@ class ScaleSimTest {
             Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
             for (int region = 0; region < REGIONS; region++) {
                 ByteSlice border = key(region, "");
-                world.run(first.env(), () -> new BankOpening(first).split(border));
+                world.run(
+                        first.env(),
+                        () ->
+                                Statements.patiently(
+                                        first.env(), () -> new BankOpening(first).split(border)));
             }
             world.runFor(Duration.ofSeconds(45));
             long three = measure(cluster);
