@@ -100,10 +100,10 @@ final class PlannedGroup {
 
     /// Orders by health, then by voters in the same zone, then by replicas on the node.
     private long weakness(StoreTally voter, @Nullable StoreTally successor) {
-        long health = (voter.isLeaving() ? 2 : 0) + (voter.isLive ? 0 : 1);
-        long crowding =
+        int health = (voter.isLeaving() ? 2 : 0) + (voter.isLive ? 0 : 1);
+        int crowding =
                 votersIn(voter.zone, voter)
                         + (successor != null && successor.zone.equals(voter.zone) ? 1 : 0);
-        return (health << 48) + (crowding << 32) + voter.replicas;
+        return ((long) health << 48) + ((long) crowding << 32) + voter.replicas;
     }
 }

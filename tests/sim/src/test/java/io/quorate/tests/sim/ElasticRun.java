@@ -25,7 +25,7 @@ final class ElasticRun implements AutoCloseable {
     private static final List<NodeId> SPARES = List.of(new NodeId(4), new NodeId(5), new NodeId(6));
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
     private static final Duration FAULTS_LAST = Duration.ofSeconds(15);
-    private static final Duration RESHAPED_WITHIN = Duration.ofSeconds(180);
+    private static final Duration RESHAPED_WITHIN = Duration.ofMinutes(3);
     private static final long STEP_PAUSE_NANOS_MAX = 2_000_000_000L;
     private static final long SPLIT_NANOS = 3_000_000_000L;
     private static final int SPLITS_MAX = 8;
