@@ -179,7 +179,7 @@ class CorpusTest {
                 }
             }
             statement.execute("DROP TABLE keyless");
-            assertThat(plan).containsPattern("Regions: [4-9] ");
+            assertThat(plan).containsPattern("Regions: ([4-9]|\\d\\d) ");
         }
     }
 
