@@ -20,6 +20,8 @@ public class PlanningBenchmark extends SqlBenchmark {
     public enum Statement {
         SELECT_BY_KEY("SELECT abalance FROM pgbench_accounts WHERE aid = 17"),
         UPDATE_BY_KEY("UPDATE pgbench_accounts SET abalance = abalance + 12 WHERE aid = 17"),
+        ONE_TABLE(
+                "SELECT abalance FROM pgbench_accounts WHERE aid > 17 AND bid = 1 ORDER BY aid LIMIT 10"),
         JOIN_OF_3(
                 "SELECT b.bid, count(*), sum(a.abalance) FROM pgbench_accounts a JOIN pgbench_branches b ON a.bid = b.bid JOIN pgbench_tellers t ON t.bid = b.bid WHERE t.tid < 10 GROUP BY b.bid"),
         JOIN_OF_12(join(12)),
