@@ -12,6 +12,7 @@ import io.quorate.sql.compare.PostgresServer;
 import io.quorate.sql.compare.Queries;
 import io.quorate.sql.compare.SampleTables;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Generated queries on three nodes, over tables and indexes that are split at random, answer as in
 /// PostgreSQL. Even seeds analyze the tables.
 final class SplitTablesTest {
-    private static final String HOST = "127.0.0.1";
+    private static final String HOST = InetAddress.getLoopbackAddress().getHostAddress();
     private static final long SEED = Long.getLong("quorate.seed", 2);
     private static final int QUERIES =
             Integer.getInteger(
@@ -47,7 +48,8 @@ final class SplitTablesTest {
                 PostgresConnection quorate =
                         new PostgresConnection(
                                 new InetSocketAddress(
-                                        HOST, cluster.listen(HOST, 0, true).getLast()),
+                                        InetAddress.getLoopbackAddress(),
+                                        cluster.listen(HOST, 0, true).getLast()),
                                 QuorateSql.DATABASE)) {
             Comparison comparison = new Comparison(postgres, quorate);
             SampleTables.statements(SEED).forEach(comparison::prepare);
