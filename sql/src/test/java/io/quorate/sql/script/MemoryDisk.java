@@ -5,11 +5,12 @@ import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
-/// Files in memory that no crash can harm.
+/// Files in memory that no crash can harm. The tasks of a stage open and delete them concurrently.
 public final class MemoryDisk implements Disk {
-    private final TreeMap<String, MemoryFile> files = new TreeMap<>();
+    private final Map<String, MemoryFile> files = new ConcurrentSkipListMap<>();
 
     @Override
     public DiskFile open(String path) {
