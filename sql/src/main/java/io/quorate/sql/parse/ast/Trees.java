@@ -12,6 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// Walks and rebuilds trees of any kind. It goes by the components of the records, so that a new kind
 /// of node needs nothing here; it is meant for schema changes, not for statements that run often.
 public final class Trees {
+    /// Each call of [Class#getRecordComponents] returns new accessors, which are slow to link.
+    private static final ClassValue<List<RecordComponent>> COMPONENTS =
+            new ClassValue<>() {
+                @Override
+                protected List<RecordComponent> computeValue(Class<?> type) {
+                    return List.of(type.getRecordComponents());
+                }
+            };
+
     private Trees() {}
 
     /// The tree with some nodes replaced. What `mapping` answers with another node is taken as it is,
@@ -60,14 +69,14 @@ public final class Trees {
     }
 
     private static Object rebuild(Record part, UnaryOperator<Node> mapping) {
-        RecordComponent[] components = part.getClass().getRecordComponents();
-        Class<?>[] types = new Class<?>[components.length];
-        @Nullable Object[] values = new Object[components.length];
+        List<RecordComponent> components = COMPONENTS.get(part.getClass());
+        Class<?>[] types = new Class<?>[components.size()];
+        @Nullable Object[] values = new Object[components.size()];
         boolean changed = false;
         try {
-            for (int i = 0; i < components.length; i++) {
-                types[i] = components[i].getType();
-                Object before = components[i].getAccessor().invoke(part);
+            for (int i = 0; i < components.size(); i++) {
+                types[i] = components.get(i).getType();
+                Object before = components.get(i).getAccessor().invoke(part);
                 values[i] = rewriteValue(before, mapping);
                 changed |= before != values[i];
             }
