@@ -56,6 +56,7 @@ public final class SchemaTransaction {
     private final Set<Long> droppedSequences = new TreeSet<>();
     private final Set<Long> takenOver = new TreeSet<>();
     private final Set<Long> written = new TreeSet<>();
+    private final Set<Long> removed = new TreeSet<>();
 
     /// Tables that may be blocked on its behalf, also where taking them over was given up.
     private final Set<Long> blocked = new TreeSet<>();
@@ -82,6 +83,10 @@ public final class SchemaTransaction {
     private long resolvedIn = NO_VERSION;
 
     private boolean mustRestart;
+
+    /// Whether another change committed after this one took the turn. The turn is a row lock, which a
+    /// failed leader can lose.
+    private boolean lostTurn;
 
     /// @param earlierWrites gives the pin of the rows written before the first change, if any
     public SchemaTransaction(
@@ -228,9 +233,12 @@ public final class SchemaTransaction {
         }
     }
 
-    /// Throws SERIALIZATION_FAILURE if a table written earlier changed before the turn was taken. Its
-    /// rows are gone then, even after a rollback to a savepoint.
+    /// Throws SERIALIZATION_FAILURE if a table written earlier changed before the turn was taken, or any
+    /// table after it was lost. Rows may be gone then, even after a rollback to a savepoint.
     public void requireWritesValid() {
+        if (lostTurn) {
+            throw SchemaPin.schemaChanged();
+        }
         SchemaPin pin = earlierWrites.get();
         if (pin != null && atTurn != null) {
             pin.requireUnchangedIn(atTurn);
@@ -246,6 +254,9 @@ public final class SchemaTransaction {
         Schema stored = stored();
         if (atTurn == null) {
             atTurn = stored;
+        } else {
+            lostTurn |=
+                    atTurn.tables().stream().anyMatch(table -> wasChangedByOthers(table, stored));
         }
         baseVersion = stored.version();
         SchemaObjects objects = stored.objects();
@@ -257,6 +268,13 @@ public final class SchemaTransaction {
         }
         working = objects == stored.objects() ? stored : store.picture(baseVersion, objects);
         return stored;
+    }
+
+    private boolean wasChangedByOthers(TableDescriptor before, Schema stored) {
+        TableDescriptor now = stored.table(before.oid());
+        return (now == null || now.version() != before.version())
+                && !written.contains(before.oid())
+                && !removed.contains(before.oid());
     }
 
     /// The schema as the transaction sees it in the catalog.
@@ -309,6 +327,7 @@ public final class SchemaTransaction {
                             "could not change the table because of a concurrent schema change")
                     .withHint("Run the transaction again, at READ COMMITTED.");
         }
+        requireWritesValid();
         takenOver.addAll(others);
         restartIfOvertaken(1);
     }
@@ -373,6 +392,7 @@ public final class SchemaTransaction {
 
     public void remove(TableDescriptor table) {
         takenOver.remove(table.oid());
+        removed.add(table.oid());
         change(table.schema(), () -> writer.remove(table), objects -> objects.without(table));
     }
 
