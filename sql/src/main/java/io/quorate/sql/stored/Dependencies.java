@@ -12,6 +12,8 @@ import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.type.SqlType;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The objects that a stored expression or query depends on, read from the ids in its bound form.
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class Dependencies {
     private static final Set<Integer> OBJECT_TYPES =
             Set.of(SqlType.REGCLASS.oid(), SqlType.REGTYPE.oid(), SqlType.REGNAMESPACE.oid());
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     private final Schema schema;
     private final Set<Target> targets = new LinkedHashSet<>();
@@ -42,6 +46,31 @@ public final class Dependencies {
     }
 
     public static Set<Target> of(StoredQuery query, Schema schema) {
+        return of(query, schema, query.isBound());
+    }
+
+    /// Whether the query depends on the target. DROP asks this of every view, so the text is parsed only if
+    /// it could name the target.
+    public static boolean include(StoredQuery query, Target target, Schema schema) {
+        boolean parses = query.isBound() && mayName(query.sql(), target.oid(), schema);
+        return of(query, schema, parses).contains(target);
+    }
+
+    /// Bound SQL has each id in decimal, except in constants of the [#OBJECT_TYPES].
+    private static boolean mayName(String sql, long oid, Schema schema) {
+        for (Matcher number = NUMBER.matcher(sql); number.find(); ) {
+            int id = Integer.parseInt(number.group());
+            TypeDescriptor element = schema.typeOfElements(id);
+            if (id == oid
+                    || OBJECT_TYPES.contains(id)
+                    || (element != null && element.oid() == oid)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Set<Target> of(StoredQuery query, Schema schema, boolean parses) {
         Dependencies found = new Dependencies(schema);
         for (StoredQuery.Source source : query.sources()) {
             found.add(source.oid());
@@ -55,7 +84,7 @@ public final class Dependencies {
                 }
             }
         }
-        if (query.isBound()) {
+        if (parses) {
             Trees.walk(Parser.parseStatement(query.sql()), found::visit);
         }
         return found.targets;

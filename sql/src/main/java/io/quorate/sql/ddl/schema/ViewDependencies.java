@@ -13,10 +13,8 @@ import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.type.SqlType;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// Finds and updates the views and materialized views that depend on an object.
 public final class ViewDependencies {
@@ -26,18 +24,21 @@ public final class ViewDependencies {
     public static List<Derived> readersOf(long oid, int column, Schema schema) {
         Dependencies.Target target = new Dependencies.Target(oid, column);
         return schema.derived().stream()
-                .filter(view -> targetsOf(view, schema).contains(target))
+                .filter(view ->
+                        hasColumnOf(view, target)
+                                || Dependencies.include(view.query(), target, schema))
                 .toList();
     }
 
-    private static Set<Dependencies.Target> targetsOf(Derived view, Schema schema) {
-        Set<Dependencies.Target> targets = new HashSet<>(Dependencies.of(view.query(), schema));
+    private static boolean hasColumnOf(Derived view, Dependencies.Target type) {
         for (RelationColumn column : view.relation().columns()) {
             SqlType element = column.type().element();
-            targets.add(
-                    new Dependencies.Target((element == null ? column.type() : element).oid(), 0));
+            if (type.column() == 0
+                    && type.oid() == (element == null ? column.type() : element).oid()) {
+                return true;
+            }
         }
-        return targets;
+        return false;
     }
 
     /// Makes the views that read a relation read its successor, whose columns have the same names. Attaching
