@@ -179,7 +179,9 @@ class CorpusTest {
                 }
             }
             statement.execute("DROP TABLE keyless");
-            assertThat(plan).containsPattern("Regions: ([4-9]|\\d\\d) ");
+            // Tiny regions also split by themselves.
+            boolean tiny = System.getProperty("quorate.regionBytes") != null;
+            assertThat(plan).containsPattern(tiny ? "Regions: ([4-9]|\\d\\d) " : "Regions: [4-9] ");
         }
     }
 
