@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.cost.CostedPlan;
+import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.range.AccessPath;
 import io.quorate.sql.optimize.range.Slots;
 import io.quorate.sql.optimize.range.TableRead;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Plans the queries that leave nothing to choose, without Calcite: access to one row by a unique key, VALUES,
 /// and statements without tables.
 final class FastPath {
-    private static final double FUNCTION_ROWS = 100;
-
     private final ScalarCompiler compiler;
     private Cost cost = CostModel.pipelined(1);
 
@@ -47,7 +46,7 @@ final class FastPath {
                             function.alias(),
                             compiler.compileAll(function.calls()),
                             function.ordinality(),
-                            FUNCTION_ROWS);
+                            Metadata.UNKNOWN_ROWS);
             case Rel.Filter(Rel.Scan scan, Expr condition) -> byKey(scan, condition, wanted);
             case Rel.Filter(Rel.Values values, Expr condition) when values.rows().size() <= 1 -> {
                 PlanNode input = plan(values, wanted);
@@ -69,15 +68,14 @@ final class FastPath {
 
     private @Nullable PlanNode byKey(Rel.Scan scan, Expr condition, BitSet wanted) {
         TableRead read = new TableRead(scan).and(Exprs.conjuncts(condition)).withColumns(wanted);
-        // The primary index comes first.
-        for (AccessPath path : read.paths()) {
-            if (path.isPoint() && path.seeks() == 1) {
-                boolean covering = read.isCoveredBy(path, path.rest());
-                cost = CostModel.indexScan(read.requireTable(), path, covering, 1);
-                return read.indexScan(path, compiler, 1);
-            }
+        AccessPath path = read.pathByKey();
+        if (path == null) {
+            return null;
         }
-        return null;
+        cost =
+                CostModel.indexScan(
+                        read.requireTable(), path, read.isCoveredBy(path, path.rest()), 1);
+        return read.indexScan(path, compiler, 1);
     }
 
     private @Nullable PlanNode project(Rel.Project project, BitSet wanted) {

@@ -14,7 +14,6 @@ import io.quorate.sql.optimize.metadata.StatementScope;
 import io.quorate.sql.optimize.normalize.QueryNormalizer;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
-import io.quorate.sql.optimize.physical.Implementations;
 import io.quorate.sql.optimize.physical.PlanBuilder;
 import io.quorate.sql.optimize.rel.ToCalcite;
 import io.quorate.sql.optimize.rewrite.GroupedQuery;
@@ -132,8 +131,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
         }
         usedCalcite = true;
         try {
-            PlanSearch search =
-                    new PlanSearch(rules, new Implementations(rules, builder.pushdown()), this);
+            PlanSearch search = new PlanSearch(rules, this);
             RelNode logical = new ToCalcite(search.cluster(), statistics).convert(query);
             return search.cheapest(rewriter.rewrite(logical), firstRowOnly, builder);
         } catch (RuntimeException failure) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Calcite's metadata query for one optimization, backed by Quorate's statistics.
 public final class Metadata extends RelMetadataQuery {
+    /// The estimate for table functions and recursive queries, of which nothing is known.
+    public static final double UNKNOWN_ROWS = 100;
+
     private final StatementScope scope;
     private final RowCounts rowCounts = new RowCounts(this);
     private final Map<RelNode, Double> rows = new IdentityHashMap<>();

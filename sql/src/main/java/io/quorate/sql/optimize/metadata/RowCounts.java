@@ -17,9 +17,6 @@ import org.apache.calcite.rel.core.Sort;
 
 /// Estimates how many rows a logical node returns.
 final class RowCounts {
-    /// For table functions and recursive queries, of which nothing is known.
-    private static final double UNKNOWN_ROWS = 100;
-
     private static final double ROWS_PER_SET = 10;
 
     /// A query that asks for rows without a match expects some.
@@ -69,9 +66,11 @@ final class RowCounts {
     private double operator(RelNode node, Rel operator) {
         return switch (operator) {
             case Rel.Values values -> values.rows().size();
-            case Rel.TableFunction _, Rel.Recursive _, Rel.Change _ -> UNKNOWN_ROWS;
+            case Rel.TableFunction _, Rel.Recursive _, Rel.Change _ -> Metadata.UNKNOWN_ROWS;
             case Rel.CommonScan scan ->
-                    metadata.scope().commonTableRows().getOrDefault(scan.id(), UNKNOWN_ROWS);
+                    metadata.scope()
+                            .commonTableRows()
+                            .getOrDefault(scan.id(), Metadata.UNKNOWN_ROWS);
             case Rel.With with -> input(node, with.tables().size());
             case Rel.Project _, Rel.Window _, Rel.LockRows _ -> input(node, 0);
             case Rel.Distinct distinct ->

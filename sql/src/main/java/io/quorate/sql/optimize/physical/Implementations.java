@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Filter;
+import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.Sort;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +22,23 @@ import org.jspecify.annotations.Nullable;
 public final class Implementations {
     private final Set<PlannerRule> rules;
     private final RegionPushdown pushdown;
+    private final boolean mayNeedOrder;
 
-    public Implementations(Set<PlannerRule> rules, RegionPushdown pushdown) {
+    /// @param query the whole logical plan
+    public Implementations(Set<PlannerRule> rules, RegionPushdown pushdown, RelNode query) {
         this.rules = rules;
         this.pushdown = pushdown;
+        this.mayNeedOrder = mayNeedOrder(query);
+    }
+
+    /// Whether some operator of the tree could ask its input for an order.
+    private static boolean mayNeedOrder(RelNode node) {
+        boolean indifferent =
+                node instanceof LogicalScan
+                        || node instanceof Filter
+                        || node instanceof Project
+                        || node instanceof MultiJoin;
+        return !indifferent || node.getInputs().stream().anyMatch(Implementations::mayNeedOrder);
     }
 
     /// @param node no [MultiJoin]
@@ -51,7 +66,9 @@ public final class Implementations {
         boolean byKey = false;
         if (uses(PlannerRule.INDEX_ACCESS)) {
             for (AccessPath path : scan.read().paths()) {
-                operators.add(new IndexScan(scan, path));
+                if (mayNeedOrder || path.isConstrained()) {
+                    operators.add(new IndexScan(scan, path));
+                }
                 byKey |= path.isPoint();
             }
         }

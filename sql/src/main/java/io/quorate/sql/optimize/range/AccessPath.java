@@ -3,7 +3,6 @@ package io.quorate.sql.optimize.range;
 import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
-import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.plan.Scalar;
@@ -24,6 +23,7 @@ public final class AccessPath {
     private final List<Expr> rest;
     private final IndexOrder order;
     private final boolean reverse;
+    private final IndexAccess.Kind kind;
 
     /// @param implied the predicate of a partial index
     AccessPath(
@@ -41,6 +41,18 @@ public final class AccessPath {
         this.rest = rest;
         this.order = order;
         this.reverse = reverse;
+        this.kind = kindOf(index, spans);
+    }
+
+    private static IndexAccess.Kind kindOf(IndexDescriptor index, List<Span> spans) {
+        boolean points = true;
+        for (Span span : spans) {
+            if (span.index().oid() != index.oid()) {
+                return IndexAccess.Kind.UNION;
+            }
+            points &= span.isPoint();
+        }
+        return points ? IndexAccess.Kind.POINTS : IndexAccess.Kind.RANGES;
     }
 
     /// For a union, the primary index.
@@ -65,17 +77,21 @@ public final class AccessPath {
 
     /// Whether it reads whole keys of one unique index, at most one row per seek.
     public boolean isPoint() {
-        return !isUnion() && spans.stream().allMatch(Span::isPoint);
+        return kind == IndexAccess.Kind.POINTS;
     }
 
     /// Whether it collects row keys from several indexes before it reads the first row.
     public boolean isUnion() {
-        return spans.stream().anyMatch(span -> span.index().oid() != index.oid());
+        return kind == IndexAccess.Kind.UNION;
     }
 
     /// About how many keys or ranges it reads.
     public int seeks() {
-        return Math.clamp(spans.stream().mapToLong(Span::seeks).sum(), 1, Integer.MAX_VALUE);
+        long seeks = 0;
+        for (Span span : spans) {
+            seeks += span.seeks();
+        }
+        return Math.clamp(seeks, 1, Integer.MAX_VALUE);
     }
 
     /// The entries that it reads, as a fraction of the table's rows.
@@ -88,11 +104,6 @@ public final class AccessPath {
                 * (implied.isEmpty() ? 1 : estimator.applyAsDouble(Exprs.and(implied)));
     }
 
-    /// The order of its rows, without the columns that the predicate fixes.
-    public List<Order> order() {
-        return order.keys(reverse);
-    }
-
     /// This path in the direction that yields the order; null if neither does.
     public @Nullable AccessPath orderedBy(List<Order> wanted) {
         if (order.satisfies(wanted, reverse)) {
@@ -103,22 +114,10 @@ public final class AccessPath {
                 : null;
     }
 
-    /// As [#orderedBy], for columns of the row that the conjuncts refer to.
-    public @Nullable AccessPath sortedBy(List<SortKey> keys) {
-        return orderedBy(
-                keys.stream()
-                        .map(key ->
-                                new Order(
-                                        new Expr.ColumnRef(key.slot(), key.type()),
-                                        key.descending(),
-                                        key.nullsFirst()))
-                        .toList());
-    }
-
     /// The path as part of a plan.
     public IndexAccess access(Function<Expr, Scalar> compiler) {
         // Spans share atoms, whose subqueries are planned and run once.
-        IdentityHashMap<Atom, IndexAccess.Constraint> compiled = new IdentityHashMap<>();
+        IdentityHashMap<Atom, IndexAccess.Constraint> compiled = new IdentityHashMap<>(2);
         Function<Atom, IndexAccess.Constraint> compile =
                 atom ->
                         new IndexAccess.Constraint(
@@ -136,10 +135,6 @@ public final class AccessPath {
             }
             planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns)));
         }
-        IndexAccess.Kind kind =
-                isUnion()
-                        ? IndexAccess.Kind.UNION
-                        : isPoint() ? IndexAccess.Kind.POINTS : IndexAccess.Kind.RANGES;
         return new IndexAccess(index, kind, List.copyOf(planned), reverse, conditions, implied);
     }
 

@@ -8,9 +8,11 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -31,6 +33,7 @@ public final class AccessPaths {
 
     private final TableDescriptor table;
     private final Map<Integer, Expr> expressions = new HashMap<>();
+    private final Map<IndexDescriptor, List<KeyColumn>> keyColumns = new IdentityHashMap<>(4);
     private final int firstSlot;
     private final Predicate<Expr> isGiven;
 
@@ -59,7 +62,7 @@ public final class AccessPaths {
             int firstSlot,
             Predicate<Expr> isGiven) {
         AccessPaths finder = new AccessPaths(table, hidden, firstSlot, isGiven);
-        List<AccessPath> paths = finder.scans(conjuncts);
+        List<AccessPath> paths = finder.scans(table.indexes(), conjuncts);
         for (Expr conjunct : conjuncts) {
             AccessPath union =
                     conjunct instanceof Expr.Or or && table.indexes().size() > 1
@@ -72,37 +75,73 @@ public final class AccessPaths {
         return paths;
     }
 
-    private List<AccessPath> scans(List<Expr> conjuncts) {
-        List<AccessPath> paths = new ArrayList<>();
+    /// The path that reads one row by a unique key, the primary key if possible; null if there is none.
+    static @Nullable AccessPath byKey(
+            TableDescriptor table, List<Assignment> hidden, List<Expr> conjuncts) {
+        AccessPaths finder = new AccessPaths(table, hidden, 0, Exprs::isRowless);
         for (IndexDescriptor index : table.indexes()) {
-            Expr predicate =
-                    index.isPartial()
-                            ? expressionAt(table.positionOf(index.predicateId()))
-                            : Expr.Constant.TRUE;
-            List<KeyColumn> columns = columnsOf(index);
-            if (predicate == null
-                    || columns.size() < index.columnIds().size()
-                    || !Implication.holds(conjuncts, predicate)) {
-                continue;
+            AccessPath path = index.unique() ? finder.scan(index, conjuncts) : null;
+            if (path != null && path.isPoint() && path.seeks() == 1) {
+                return path;
             }
-            IndexMatcher match =
-                    new IndexMatcher(index, new KeyPredicates(columns, isGiven), conjuncts);
-            List<Expr> implied = Exprs.conjuncts(predicate);
-            List<Expr> rest =
-                    match.rest().stream()
-                            .filter(each -> !Implication.holds(implied, each))
-                            .toList();
-            paths.add(
-                    new AccessPath(
-                            index,
-                            match.spans(),
-                            match.conditions(),
-                            implied,
-                            rest,
-                            orderOf(index, conjuncts),
-                            false));
+        }
+        return null;
+    }
+
+    private List<AccessPath> scans(List<IndexDescriptor> indexes, List<Expr> conjuncts) {
+        List<AccessPath> paths = new ArrayList<>();
+        for (IndexDescriptor index : indexes) {
+            AccessPath path = scan(index, conjuncts);
+            if (path != null) {
+                paths.add(path);
+            }
         }
         return paths;
+    }
+
+    /// Null if the index may lack a matching row.
+    private @Nullable AccessPath scan(IndexDescriptor index, List<Expr> conjuncts) {
+        List<KeyColumn> columns = columnsOf(index);
+        if (columns.size() < index.columnIds().size()) {
+            return null;
+        }
+        Expr predicate =
+                index.isPartial()
+                        ? expressionAt(table.positionOf(index.predicateId()))
+                        : Expr.Constant.TRUE;
+        if (predicate == null || (index.isPartial() && !Implication.holds(conjuncts, predicate))) {
+            return null;
+        }
+        List<Expr> implied = Exprs.conjuncts(predicate);
+        IndexMatcher match =
+                new IndexMatcher(index, new KeyPredicates(columns, isGiven), conjuncts);
+        List<Expr> rest = match.rest();
+        if (index.isPartial()) {
+            rest.removeIf(each -> Implication.holds(implied, each));
+        }
+        return new AccessPath(
+                index,
+                match.spans(),
+                match.conditions(),
+                implied,
+                rest,
+                orderOf(index, conjuncts),
+                false);
+    }
+
+    /// The indexes over a column that the predicate reads.
+    private List<IndexDescriptor> indexesFor(Expr predicate) {
+        BitSet slots = Exprs.slots(predicate);
+        List<IndexDescriptor> indexes = new ArrayList<>();
+        for (IndexDescriptor index : table.indexes()) {
+            for (KeyColumn column : columnsOf(index)) {
+                if (!(column.expr() instanceof Expr.ColumnRef plain) || slots.get(plain.slot())) {
+                    indexes.add(index);
+                    break;
+                }
+            }
+        }
+        return indexes;
     }
 
     /// Null unless every branch has an index, and not all the same one.
@@ -117,7 +156,7 @@ public final class AccessPaths {
             List<Expr> all = new ArrayList<>(own);
             conjuncts.stream().filter(each -> !(each instanceof Expr.Or)).forEach(all::add);
             AccessPath best =
-                    scans(all).stream()
+                    scans(indexesFor(branch), all).stream()
                             .filter(path -> !Collections.disjoint(path.conditions(), own))
                             .max(NARROWNESS)
                             .orElse(null);
@@ -149,6 +188,7 @@ public final class AccessPaths {
     private IndexOrder orderOf(IndexDescriptor index, List<Expr> conjuncts) {
         List<KeyColumn> columns = columnsOf(index);
         if (!index.primary()) {
+            columns = new ArrayList<>(columns);
             columns.addAll(columnsOf(table.primary()));
         }
         return new IndexOrder(
@@ -161,6 +201,10 @@ public final class AccessPaths {
 
     /// Stops before an expression that the binder did not supply.
     private List<KeyColumn> columnsOf(IndexDescriptor index) {
+        return keyColumns.computeIfAbsent(index, this::resolveColumns);
+    }
+
+    private List<KeyColumn> resolveColumns(IndexDescriptor index) {
         List<KeyColumn> columns = new ArrayList<>();
         for (int position : table.positionsOf(index)) {
             Expr expr = expressionAt(position);

@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
 final class IndexMatcher {
     private final IndexDescriptor index;
     private final List<Conjunct> conjuncts = new ArrayList<>();
-    private final List<Span> spans;
+    private final List<Span> spans = new ArrayList<>();
     private List<Term> terms = List.of(Term.TRUE);
 
     private static final class Conjunct {
@@ -50,7 +50,7 @@ final class IndexMatcher {
                 progress |= conjunct.stride == 0 && take(conjunct);
             }
         }
-        spans = terms.stream().map(term -> Span.of(index, term)).toList();
+        terms.forEach(term -> spans.add(Span.of(index, term)));
     }
 
     List<Span> spans() {
@@ -59,30 +59,39 @@ final class IndexMatcher {
 
     /// The conjuncts that narrow the scan, in the order of the index's columns.
     List<Expr> conditions() {
-        return conjuncts.stream()
-                .filter(each ->
-                        each.stride > 0
-                                && anySpan(
-                                        each,
-                                        (span, part) -> part.atoms().stream().anyMatch(span::uses)))
-                .sorted(Comparator.comparingInt(each -> each.partOf(0).atoms().getFirst().column()))
-                .map(each -> each.expr)
-                .toList();
+        List<Conjunct> used = new ArrayList<>();
+        for (Conjunct each : conjuncts) {
+            if (each.stride > 0 && anySpan(each, (span, part) -> usedAtoms(span, part) > 0)) {
+                used.add(each);
+            }
+        }
+        used.sort(Comparator.comparingInt(each -> each.partOf(0).atoms().getFirst().column()));
+        List<Expr> conditions = new ArrayList<>(used.size());
+        used.forEach(each -> conditions.add(each.expr));
+        return conditions;
     }
 
-    /// The conjuncts that a key within the spans may still violate.
+    /// The conjuncts that a key within the spans may still violate, as a mutable list.
     List<Expr> rest() {
-        return conjuncts.stream()
-                .filter(each ->
-                        each.stride == 0
-                                || anySpan(
-                                        each,
-                                        (span, part) ->
-                                                !part.exact()
-                                                        || !part.atoms().stream()
-                                                                .allMatch(span::uses)))
-                .map(each -> each.expr)
-                .toList();
+        List<Expr> rest = new ArrayList<>();
+        for (Conjunct each : conjuncts) {
+            if (each.stride == 0 || anySpan(each, IndexMatcher::isWider)) {
+                rest.add(each.expr);
+            }
+        }
+        return rest;
+    }
+
+    private static boolean isWider(Span span, Term term) {
+        return !term.exact() || usedAtoms(span, term) < term.atoms().size();
+    }
+
+    private static int usedAtoms(Span span, Term term) {
+        int count = 0;
+        for (Atom atom : term.atoms()) {
+            count += span.uses(atom) ? 1 : 0;
+        }
+        return count;
     }
 
     private boolean take(Conjunct disjunction) {
@@ -92,8 +101,7 @@ final class IndexMatcher {
         }
         for (int i = 0; i < product.size(); i++) {
             Span span = Span.of(index, product.get(i));
-            if (disjunction.alternatives.get(i / terms.size()).atoms().stream()
-                    .noneMatch(span::uses)) {
+            if (usedAtoms(span, disjunction.alternatives.get(i / terms.size())) == 0) {
                 return false;
             }
         }

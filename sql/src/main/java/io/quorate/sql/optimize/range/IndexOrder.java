@@ -22,17 +22,6 @@ record IndexOrder(
         List<Expr> conjuncts,
         Predicate<Expr> isGiven) {
 
-    List<Order> keys(boolean reverse) {
-        return columns.stream()
-                .filter(column -> !isFixed(column.expr()))
-                .map(column ->
-                        new Order(
-                                column.expr(),
-                                column.order().descending() != reverse,
-                                column.order().nullsFirst() != reverse))
-                .toList();
-    }
-
     boolean satisfies(List<Order> wanted, boolean reverse) {
         int next = 0;
         for (Order key : wanted) {

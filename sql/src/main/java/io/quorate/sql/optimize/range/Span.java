@@ -47,7 +47,14 @@ record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks) {
     }
 
     boolean has(int column, Predicate<Atom> test) {
-        return column < columns.size() && columns.get(column).stream().anyMatch(test);
+        if (column < columns.size()) {
+            for (Atom atom : columns.get(column)) {
+                if (test.test(atom)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// Whether it names whole keys of a unique index.

@@ -92,6 +92,12 @@ public final class TableRead {
         return paths;
     }
 
+    /// The path that reads one row by a unique key; null if there is none.
+    public @Nullable AccessPath pathByKey() {
+        TableDescriptor table = table();
+        return table == null ? null : AccessPaths.byKey(table, scan.hidden(), conjuncts);
+    }
+
     /// Restores the type modifiers of the table's columns, which index expressions are matched with.
     ///
     /// @param firstSlot where the table's columns begin in the row that the expression reads

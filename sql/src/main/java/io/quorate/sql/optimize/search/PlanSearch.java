@@ -9,6 +9,7 @@ import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.physical.Implementations;
 import io.quorate.sql.optimize.physical.PlanBuilder;
 import io.quorate.sql.optimize.physical.Requirement;
+import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.ToCalcite;
 import java.util.List;
 import java.util.Set;
@@ -22,15 +23,14 @@ import org.apache.calcite.rel.RelNode;
 public final class PlanSearch {
     private final VolcanoPlanner planner = new ExhaustivePlanner();
     private final RelOptCluster cluster;
+    private final Set<PlannerRule> rules;
 
-    public PlanSearch(
-            Set<PlannerRule> rules, Implementations implementations, StatementScope scope) {
+    public PlanSearch(Set<PlannerRule> rules, StatementScope scope) {
+        this.rules = rules;
         planner.setTopDownOpt(true);
         planner.addRelTraitDef(ConventionTraitDef.INSTANCE);
         planner.addRelTraitDef(Collation.DEFINITION);
         planner.addRelTraitDef(RowGoal.DEFINITION);
-        planner.addRule(new JoinOrderRule(rules.contains(PlannerRule.REORDER_JOINS)));
-        planner.addRule(new ImplementationRule(implementations));
         this.cluster = ToCalcite.newCluster(planner);
         Metadata.install(cluster, scope);
     }
@@ -41,6 +41,11 @@ public final class PlanSearch {
     }
 
     public CostedPlan cheapest(RelNode logical, boolean firstRowOnly, PlanBuilder builder) {
+        if (hasMultiJoin(logical)) {
+            planner.addRule(new JoinOrderRule(rules.contains(PlannerRule.REORDER_JOINS)));
+        }
+        planner.addRule(
+                new ImplementationRule(new Implementations(rules, builder.pushdown(), logical)));
         Requirement required =
                 firstRowOnly
                         ? new Requirement(List.of(), 1 / Metadata.rows(logical))
@@ -52,6 +57,11 @@ public final class PlanSearch {
         return new CostedPlan(
                 builder.inOrder(PhysicalRel.build(chosen, builder)),
                 (Cost) Check.present(cost, "a chosen plan has a cost"));
+    }
+
+    private static boolean hasMultiJoin(RelNode node) {
+        return node instanceof MultiJoin
+                || node.getInputs().stream().anyMatch(PlanSearch::hasMultiJoin);
     }
 
     /// Branch-and-bound would save nothing here: each group has a handful of candidates, and their inputs are
