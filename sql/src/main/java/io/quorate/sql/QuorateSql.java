@@ -15,7 +15,8 @@ import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.bind.Binder;
-import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.region.TableReplicas;
@@ -33,6 +34,7 @@ import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.CatalogUpgrade;
+import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.tso.api.ClusterMeta;
@@ -48,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The SQL engine of a node.
 public final class QuorateSql implements SqlEngine, AutoCloseable {
-    /// The one database and the one role there are.
-    public static final String DATABASE = "quorate";
+    /// The database that a cluster begins with.
+    public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
     public static final String SUPERUSER = "quorate";
 
@@ -177,7 +179,6 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         planner,
                         new PlanCache(limits.heap().planCacheBytesMax()),
                         system.functions(),
-                        DATABASE,
                         memory,
                         limits,
                         files,
@@ -219,8 +220,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     /// What the tables ask of placement; null until this node has loaded a schema.
     public @Nullable ReplicaPolicy replicaPolicy() {
-        Schema schema = schemas.leases().current();
-        return schema == null ? null : TableReplicas.policyOf(schema);
+        Catalog catalog = schemas.leases().current();
+        return catalog == null ? null : TableReplicas.policyOf(catalog);
     }
 
     /// Knows which rows belong to no table any more. Once per engine.
@@ -266,12 +267,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                     ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
                     "role \"" + user + "\" does not exist");
         }
-        if (!database.equals(DATABASE)) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_CATALOG_NAME, "database \"" + database + "\" does not exist");
-        }
-        upgrade.runOnce(schemas, () -> newSession(user, Map.of(), client));
-        return newSession(user, settings, client);
+        DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
+        upgrade.runOnce(
+                schemas,
+                () -> newSession(SUPERUSER, DatabaseDescriptor.FIRST_OID, Map.of(), client));
+        return newSession(user, target.oid(), settings, client);
     }
 
     /// The numbers of a node wrap around, and a session may outlast that.
@@ -283,7 +283,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return processId;
     }
 
-    private Session newSession(String user, Map<String, String> settings, Client client) {
+    private Session newSession(
+            String user, long database, Map<String, String> settings, Client client) {
         int processId = freeProcessId();
         slots.acquire();
         try {
@@ -291,6 +292,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                     new SqlSession(
                             services,
                             user,
+                            database,
                             processId,
                             settings,
                             client,

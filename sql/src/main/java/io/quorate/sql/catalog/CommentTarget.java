@@ -4,8 +4,7 @@ import java.util.Comparator;
 
 /// What a comment is about, as `pg_description` names it.
 ///
-/// @param classOid the system catalog that lists the object: [#RELATION], [#CONSTRAINT] or
-///     [#NAMESPACE]
+/// @param classOid the system catalog that lists the object: one of the constants here
 /// @param subId the number of a column, 0 for the object itself
 public record CommentTarget(long classOid, long objectOid, int subId)
         implements Comparable<CommentTarget> {
@@ -18,10 +17,27 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_namespace`.
     public static final long NAMESPACE = 2615;
 
+    /// `pg_type`.
+    public static final long TYPE = 1247;
+
+    /// `pg_extension`.
+    public static final long EXTENSION = 3079;
+
+    /// `pg_database`.
+    public static final long DATABASE = 1262;
+
+    /// `pg_authid`.
+    public static final long ROLE = 1260;
+
     private static final Comparator<CommentTarget> ORDER =
             Comparator.comparingLong(CommentTarget::classOid)
                     .thenComparingLong(CommentTarget::objectOid)
                     .thenComparingInt(CommentTarget::subId);
+
+    /// Whether the object belongs to the cluster, not to a database.
+    public boolean isShared() {
+        return classOid == DATABASE || classOid == ROLE;
+    }
 
     @Override
     public int compareTo(CommentTarget other) {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All objects at one version. Immutable; a change makes a new one.
+/// One database of a [Catalog], with the roles of the cluster. Immutable.
 public final class Schema {
     /// Schemas that hold views of the system, found before the search path as PostgreSQL does.
     public static final String PG_CATALOG = "pg_catalog";
@@ -25,7 +25,8 @@ public final class Schema {
     private static final Set<String> OWN_NAMESPACES =
             Set.of(PUBLIC, PG_CATALOG, "information_schema", "pg_toast", "quorate_internal");
 
-    private final long version;
+    private final Catalog catalog;
+    private final long databaseOid;
     private final SchemaObjects objects;
     private final Map<QualifiedKey, TableDescriptor> tablesByName = new LinkedHashMap<>();
     private final Map<QualifiedKey, TablePart> partsByName = new LinkedHashMap<>();
@@ -53,10 +54,21 @@ public final class Schema {
     /// A foreign key and the table that has it.
     public record Reference(TableDescriptor table, ForeignKeyDescriptor key) {}
 
+    /// The first database of a cluster that has nothing but these objects.
     public Schema(long version, SchemaObjects objects, SystemViews systemViews) {
-        this.version = version;
+        this(
+                Catalog.initial(systemViews)
+                        .withVersion(version)
+                        .with(DatabaseDescriptor.FIRST_OID, objects),
+                DatabaseDescriptor.FIRST_OID,
+                objects);
+    }
+
+    Schema(Catalog catalog, long databaseOid, SchemaObjects objects) {
+        this.catalog = catalog;
+        this.databaseOid = databaseOid;
         this.objects = objects;
-        this.systemViews = systemViews;
+        this.systemViews = catalog.systemViews();
         String temporary = null;
         for (NamespaceDescriptor namespace : objects.namespaces().values()) {
             namespacesByName.put(namespace.name(), namespace);
@@ -125,9 +137,27 @@ public final class Schema {
                         : schema);
     }
 
-    /// The number of this picture; every change of the schema raises it by one.
+    /// That of its catalog.
     public long version() {
-        return version;
+        return catalog.version();
+    }
+
+    /// All databases at this version, without any session's temporary objects.
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    public long databaseOid() {
+        return databaseOid;
+    }
+
+    /// Throws INVALID_CATALOG_NAME if the database has been dropped.
+    public DatabaseDescriptor database() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        if (database == null) {
+            throw Catalog.databaseDropped();
+        }
+        return database;
     }
 
     /// Finds a relation: in `schema` if it is given, otherwise in pg_catalog and then along the search

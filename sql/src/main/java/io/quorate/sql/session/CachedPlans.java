@@ -44,8 +44,8 @@ final class CachedPlans {
     /// Where the plans are that fit this session now.
     private @Nullable PlanSpace space() {
         Schema schema = transactions.schema();
-        if (schema != services.schemas().schema()
-                || !services.schemas().leases().isLeased(schema)
+        if (schema != services.schemas().catalog().schema(schema.databaseOid())
+                || !services.schemas().leases().isLeased(schema.catalog())
                 || !session.plansAsUsual()) {
             return null;
         }

@@ -157,7 +157,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public String currentDatabase() {
-        return services.database();
+        return transactions.schema().database().name();
     }
 
     @Override
@@ -299,7 +299,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
             return new Interval(0, 0, transactions.readLagNanos() / 1_000);
         }
         if (RelationSizes.answers(function)) {
-            return new RelationSizes(services.regions(), schema, services.database())
+            return new RelationSizes(services.regions(), schema, schema.database().name())
                     .call(function, arguments);
         }
         return services.catalogFunctions()

@@ -138,7 +138,7 @@ final class IntegrityStatements {
     }
 
     private void requireCurrentDatabase(QualifiedName name) {
-        if (!name.last().equals(services.database())) {
+        if (!name.last().equals(transactions.schema().database().name())) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "can only reindex the currently open database");

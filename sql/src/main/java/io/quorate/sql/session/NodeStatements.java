@@ -84,7 +84,7 @@ final class NodeStatements {
         }
         NodeId node = new NodeId(alter.node());
         if (alter.decommission()) {
-            membership.decommission(node, TableReplicas.maxOf(transactions.schema()));
+            membership.decommission(node, TableReplicas.maxOf(transactions.schema().catalog()));
         } else {
             membership.recommission(node);
         }

@@ -3,6 +3,7 @@ package io.quorate.sql.session;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -30,7 +31,7 @@ final class SchemaGuard {
     private @Nullable SchemaPin pin;
 
     /// The schema of a REPEATABLE READ transaction; provisional until it is confirmed.
-    private @Nullable Schema fixed;
+    private @Nullable Catalog fixed;
 
     private boolean isConfirmed;
 
@@ -41,17 +42,17 @@ final class SchemaGuard {
     }
 
     /// The committed schema to bind statements against.
-    Schema schema() {
-        return fixed != null ? fixed : schemas.schema();
+    Catalog catalog() {
+        return fixed != null ? fixed : schemas.catalog();
     }
 
     /// A transaction that keeps its snapshot begins with this schema.
-    void fix(Schema schema) {
+    void fix(Catalog schema) {
         fixed = schema;
     }
 
     /// As [#fix], with a schema that is known to be the snapshot's.
-    void fixConfirmed(Schema schema) {
+    void fixConfirmed(Catalog schema) {
         fixed = schema;
         isConfirmed = true;
     }
@@ -67,7 +68,7 @@ final class SchemaGuard {
             return true;
         }
         for (TableDescriptor planned : plan.changedTables()) {
-            TableDescriptor table = schemas.schema().table(planned.oid());
+            TableDescriptor table = schemas.catalog().table(planned.oid());
             // A change that is waiting for our pin cannot have started.
             if (table != null
                     && table.writesBlocked()
@@ -106,7 +107,7 @@ final class SchemaGuard {
         if (read.isEmpty() && written.isEmpty()) {
             return true;
         }
-        Schema valid =
+        Catalog valid =
                 fixed != null
                         ? confirm(fixed, transaction)
                         : atSnapshot(read, written, transaction);
@@ -118,28 +119,28 @@ final class SchemaGuard {
                 && (written.isEmpty() || pinAll(written));
     }
 
-    private Schema confirm(Schema provisional, Transaction transaction) {
+    private Catalog confirm(Catalog provisional, Transaction transaction) {
         if (isConfirmed) {
             return provisional;
         }
         transaction.readTimestamp();
-        Schema valid =
+        Catalog valid =
                 schemas.leases().isLeased(provisional) && !schemas.mayHaveBlockedTables(provisional)
                         ? provisional
-                        : schemas.schemaAt(transaction, provisional);
+                        : schemas.catalogAt(transaction, provisional);
         fixed = valid;
         isConfirmed = true;
         return valid;
     }
 
     /// A leased schema is at most one version behind, and that version changes only blocked tables.
-    private Schema atSnapshot(
+    private Catalog atSnapshot(
             List<TableDescriptor> read, List<TableDescriptor> written, Transaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
         if (!written.containsAll(read)) {
             transaction.readTimestamp();
         }
-        Schema now = schemas.schema();
+        Catalog now = schemas.catalog();
         boolean isCertain = schemas.leases().isLeased(now);
         if (isCertain && schemas.mayHaveBlockedTables(now)) {
             isCertain =
@@ -147,14 +148,14 @@ final class SchemaGuard {
                             .map(table -> now.table(table.oid()))
                             .noneMatch(table -> table != null && table.writesBlocked());
         }
-        return isCertain ? now : schemas.schemaAt(transaction, now);
+        return isCertain ? now : schemas.catalogAt(transaction, now);
     }
 
     private boolean pinAll(List<TableDescriptor> written) {
-        if (fixed != null && !areIn(schemas.schema(), written)) {
+        if (fixed != null && !areIn(schemas.catalog(), written)) {
             throw SchemaPin.schemaChanged();
         }
-        SchemaPin held = pin != null ? pin : new SchemaPin(schemas.schema());
+        SchemaPin held = pin != null ? pin : new SchemaPin(schemas.catalog());
         pin = held;
         return schemas.leases().pin(held, written);
     }
@@ -172,7 +173,7 @@ final class SchemaGuard {
         return shared;
     }
 
-    private static boolean areIn(Schema schema, List<TableDescriptor> tables) {
+    private static boolean areIn(Catalog schema, List<TableDescriptor> tables) {
         for (TableDescriptor table : tables) {
             TableDescriptor found = schema.table(table.oid());
             if (found == null || found.version() != table.version()) {

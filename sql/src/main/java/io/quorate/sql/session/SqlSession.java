@@ -85,9 +85,11 @@ public final class SqlSession implements Session {
     /// Whether a message of several statements is running; they form an implicit transaction block.
     private boolean inImplicitBlock;
 
+    /// @param database its oid
     public SqlSession(
             Services services,
             String user,
+            long database,
             int processId,
             Map<String, String> startSettings,
             Client client,
@@ -97,7 +99,7 @@ public final class SqlSession implements Session {
         this.user = user;
         this.processId = processId;
         this.onClose = onClose;
-        Schema schema = services.schemas().schema();
+        Schema schema = services.schemas().catalog().schema(database);
         memory = new SessionMemory(services.limits().heap());
         named = new NamedStatements(memory);
         noticeMemory = memory.state().open("a notice");
@@ -128,10 +130,7 @@ public final class SqlSession implements Session {
                         cursors,
                         this::newContext,
                         new TemporaryObjects(
-                                services.schemas().store(),
-                                services.schemas()::newId,
-                                processId,
-                                memory.state()),
+                                database, services.schemas()::newId, processId, memory.state()),
                         memory);
         calls = new CallEnvironment(this, services, settings, transactions, schema);
         utilities = new Utilities(this, services, settings, transactions, cursors);
@@ -488,7 +487,7 @@ public final class SqlSession implements Session {
     SystemContext systemContext(Schema schema) {
         return new SystemContext(
                 schema,
-                services.database(),
+                schema.database().name(),
                 user,
                 settings::listed,
                 named::listed,

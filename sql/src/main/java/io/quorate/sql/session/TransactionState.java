@@ -124,7 +124,7 @@ final class TransactionState {
         if (own != null && own.isOpen()) {
             return own.known();
         }
-        return temporary.over(guard.schema());
+        return temporary.over(guard.catalog());
     }
 
     SchemaGuard guard() {
@@ -133,7 +133,7 @@ final class TransactionState {
 
     private void beginWith(Schema bound) {
         if (isolation() == Isolation.REPEATABLE_READ) {
-            guard.fix(temporary.under(bound));
+            guard.fix(bound.catalog());
         }
     }
 
@@ -171,7 +171,7 @@ final class TransactionState {
         startImplicit();
         transaction = stale.transaction();
         if (schemas.store().version(stale.transaction()) == bound.version()) {
-            guard.fixConfirmed(temporary.under(bound));
+            guard.fixConfirmed(bound.catalog());
             readLagNanos = stale.lagNanos();
             firstStatement = true;
         } else {

@@ -2,6 +2,7 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.store.CatalogStore;
@@ -19,26 +20,28 @@ import org.jspecify.annotations.Nullable;
 final class CatalogFollower {
     private final TransactionManager transactions;
     private final CatalogStore store = new CatalogStore(new NoViews());
-    private @Nullable Schema known;
+    private @Nullable Catalog known;
 
     CatalogFollower(TransactionManager transactions) {
         this.transactions = transactions;
     }
 
-    Schema follow() {
-        Schema read = read(transaction -> store.load(transaction, known));
+    Catalog follow() {
+        Catalog read = read(transaction -> store.load(transaction, known));
         known = read;
         return read;
     }
 
     void expectAllOfIt() {
-        Schema stored = read(store::load);
-        Schema followed = follow();
+        Catalog stored = read(store::load);
+        Catalog followed = follow();
         assertThat(followed.version()).isEqualTo(stored.version());
-        assertThat(followed.objects()).isEqualTo(stored.objects());
+        assertThat(followed.databases()).containsExactlyElementsOf(stored.databases());
+        assertThat(followed.schemas().stream().map(Schema::objects))
+                .containsExactlyElementsOf(stored.schemas().stream().map(Schema::objects).toList());
     }
 
-    private Schema read(Function<Transaction, Schema> reading) {
+    private Catalog read(Function<Transaction, Catalog> reading) {
         Transaction transaction =
                 transactions.begin(
                         new TransactionOptions(

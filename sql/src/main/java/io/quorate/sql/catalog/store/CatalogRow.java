@@ -3,10 +3,16 @@ package io.quorate.sql.catalog.store;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 
 /// The kinds of rows that the catalog has many of, by how their keys begin.
 enum CatalogRow {
+    DATABASES("ma"),
+    /// The oid of a scope, then the key of another kind. Roles and the objects of the first database
+    /// are stored without it.
+    SCOPED("mb"),
     /// Which keys a version changed; under the version instead of an oid.
     CHANGES("md"),
     COMMENTS("mc"),
@@ -56,5 +62,27 @@ enum CatalogRow {
     static CommentTarget commentTarget(ByteSlice key) {
         ByteReader in = new ByteReader(key.slice(COMMENTS.prefix.length()));
         return new CommentTarget(in.getLong(), in.getLong(), in.getInt());
+    }
+
+    /// The stored key of an object in a scope of the [Catalog].
+    static ByteSlice inScope(long scope, ByteSlice key) {
+        if (scope == scopeOf(key)) {
+            return key;
+        }
+        ByteWriter out = new ByteWriter(32);
+        out.putRaw(SCOPED.key(scope));
+        out.putRaw(key);
+        return out.toSlice();
+    }
+
+    static long scopeOf(ByteSlice key) {
+        if (SCOPED.has(key)) {
+            return SCOPED.oid(key);
+        }
+        return ROLES.has(key) || DATABASES.has(key) ? Catalog.SHARED : DatabaseDescriptor.FIRST_OID;
+    }
+
+    static ByteSlice withoutScope(ByteSlice key) {
+        return SCOPED.has(key) ? key.slice(SCOPED.prefix.length() + Long.BYTES) : key;
     }
 }

@@ -4,8 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Descriptors in the key space, under `m`: the schema's version, then one key per namespace, type, table,
+/// Descriptors in the key space, under `m`: the schema's version, then one key per database, namespace, type, table,
 /// sequence, view, comment and role, and per object with rights of its own. Every change of the schema writes
 /// the version too, and which keys it changed. Whoever changes it keeps another key locked, the turn, which
 /// makes changes one after the other.
@@ -26,7 +27,7 @@ public final class CatalogStore {
     /// (`mq`), which are locked all the time.
     private static final List<KeyRange> DESCRIPTORS =
             List.of(
-                    KeyRange.prefix(CatalogRow.COMMENTS.prefix()),
+                    new KeyRange(CatalogRow.DATABASES.prefix(), CatalogRow.CHANGES.prefix()),
                     KeyRange.prefix(CatalogRow.RIGHTS.prefix()),
                     KeyRange.prefix(CatalogRow.NAMESPACES.prefix()),
                     KeyRange.prefix(CatalogRow.ROLES.prefix()),
@@ -36,11 +37,6 @@ public final class CatalogStore {
 
     public CatalogStore(Schema.SystemViews systemViews) {
         this.systemViews = systemViews;
-    }
-
-    /// A schema of these objects.
-    public Schema picture(long version, SchemaObjects objects) {
-        return new Schema(version, objects, systemViews);
     }
 
     /// Waits until nobody else changes the schema, and keeps others from it until the transaction ends.
@@ -66,9 +62,9 @@ public final class CatalogStore {
         return new ByteReader(value).getLong();
     }
 
-    /// The whole schema in the transaction's snapshot.
-    public Schema load(Transaction transaction) {
-        StoredObjects objects = new StoredObjects(SchemaObjects.NONE);
+    /// The whole catalog in the transaction's snapshot.
+    public Catalog load(Transaction transaction) {
+        StoredCatalog objects = new StoredCatalog(Catalog.initial(systemViews));
         long version = 0;
         for (KeyRange part : DESCRIPTORS) {
             try (Transaction.RowCursor cursor = transaction.scan(part, false, 0)) {
@@ -81,12 +77,12 @@ public final class CatalogStore {
                 }
             }
         }
-        return picture(version, objects.objects());
+        return objects.catalog(version, systemViews);
     }
 
-    /// The schema in the transaction's snapshot, read as what changed since a version that is known. The
+    /// The catalog in the transaction's snapshot, read as what changed since a version that is known. The
     /// transaction has changed none of it.
-    public Schema load(Transaction transaction, @Nullable Schema known) {
+    public Catalog load(Transaction transaction, @Nullable Catalog known) {
         if (known == null) {
             return load(transaction);
         }
@@ -98,10 +94,17 @@ public final class CatalogStore {
         if (changed == null) {
             return load(transaction);
         }
-        StoredObjects objects = new StoredObjects(known.objects());
+        StoredCatalog objects = new StoredCatalog(known);
         var values = transaction.getAll(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
-        return picture(version, objects.objects());
+        return objects.catalog(version, systemViews);
+    }
+
+    /// Ranges that contain the rows of a database.
+    static List<KeyRange> rangesOf(long database) {
+        return database == DatabaseDescriptor.FIRST_OID
+                ? DESCRIPTORS
+                : List.of(KeyRange.prefix(CatalogRow.SCOPED.key(database)));
     }
 
     /// The keys that changed between two versions; null if not all of that is noted, as where the newer one

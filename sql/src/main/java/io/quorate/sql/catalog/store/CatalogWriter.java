@@ -4,7 +4,11 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
@@ -12,6 +16,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.codec.TypeCodec;
@@ -31,10 +36,22 @@ public final class CatalogWriter {
     private static final int FORM = 1;
 
     private final Transaction transaction;
-    private final Set<ByteSlice> changed = new TreeSet<>();
+    private final Set<ByteSlice> changed;
+    private final long scope;
 
     CatalogWriter(Transaction transaction) {
+        this(transaction, new TreeSet<>(), Catalog.SHARED);
+    }
+
+    private CatalogWriter(Transaction transaction, Set<ByteSlice> changed, long scope) {
         this.transaction = transaction;
+        this.changed = changed;
+        this.scope = scope;
+    }
+
+    /// Writes the objects of a scope of the [Catalog], as part of the same change.
+    public CatalogWriter in(long otherScope) {
+        return new CatalogWriter(transaction, changed, otherScope);
     }
 
     /// Gives the schema as changed so far that version.
@@ -70,13 +87,37 @@ public final class CatalogWriter {
         return keys;
     }
 
-    private void write(ByteSlice key, @Nullable ByteSlice value) {
+    private void write(ByteSlice row, @Nullable ByteSlice value) {
+        ByteSlice key = CatalogRow.inScope(scope, row);
         changed.add(key);
         if (value == null) {
             transaction.delete(key);
         } else {
             transaction.put(key, value);
         }
+    }
+
+    public void put(DatabaseDescriptor database) {
+        write(CatalogRow.DATABASES.key(database.oid()), DatabaseCodec.write(database));
+    }
+
+    /// Removes a database with every row in its scope.
+    public void remove(DatabaseDescriptor database) {
+        long oid = database.oid();
+        boolean isInitial = DatabaseDescriptor.INITIAL.stream().anyMatch(each -> each.oid() == oid);
+        write(CatalogRow.DATABASES.key(oid), isInitial ? DatabaseCodec.write(null) : null);
+        List<ByteSlice> keys = new ArrayList<>();
+        for (KeyRange range : CatalogStore.rangesOf(oid)) {
+            try (Transaction.RowCursor rows = transaction.scan(range, false, 0)) {
+                for (KeyValue row = rows.next(); row != null; row = rows.next()) {
+                    if (!row.key().equals(CatalogStore.VERSION_KEY)
+                            && CatalogRow.scopeOf(row.key()) == oid) {
+                        keys.add(row.key());
+                    }
+                }
+            }
+        }
+        keys.forEach(key -> in(oid).write(CatalogRow.withoutScope(key), null));
     }
 
     public void put(NamespaceDescriptor namespace) {

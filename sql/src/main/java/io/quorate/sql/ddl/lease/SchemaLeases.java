@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
@@ -40,7 +40,7 @@ public final class SchemaLeases {
     private final Map<SchemaPin, Timestamp> pins = new LinkedHashMap<>(); // guarded by lock
 
     private long releasedBelow; // guarded by lock
-    private volatile @Nullable Schema current;
+    private volatile @Nullable Catalog current;
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
     private record Renewal(long version, Timestamp until, long askedNanos) {}
@@ -51,14 +51,14 @@ public final class SchemaLeases {
         this.meta = meta;
     }
 
-    public @Nullable Schema current() {
+    public @Nullable Catalog current() {
         return current;
     }
 
     /// Makes a committed schema the current one; false if it is not newer.
-    public boolean install(Schema committed) {
+    public boolean install(Catalog committed) {
         return update(() -> {
-            Schema known = current;
+            Catalog known = current;
             if (known != null && known.version() >= committed.version()) {
                 return false;
             }
@@ -86,7 +86,7 @@ public final class SchemaLeases {
 
     /// Whether the schema is the current one, and leased at every timestamp that this node has drawn.
     /// No later schema change can have returned to its client then.
-    public boolean isLeased(Schema schema) {
+    public boolean isLeased(Catalog schema) {
         Renewal renewal = newest;
         return renewal.version() == schema.version()
                 && !oracle.lastSeen().isAfter(renewal.until())
@@ -96,7 +96,7 @@ public final class SchemaLeases {
     /// Adds tables to a pin and registers it. False, with none added, if one is blocked or has changed.
     public boolean pin(SchemaPin pin, List<TableDescriptor> tables) {
         return update(() -> {
-            Schema now = register(pin);
+            Catalog now = register(pin);
             for (TableDescriptor table : tables) {
                 if (!pin.allowsWrites(table)
                         && !SchemaPin.allowsWrites(now, table.oid(), table.version())) {
@@ -138,8 +138,8 @@ public final class SchemaLeases {
         });
     }
 
-    private Schema register(SchemaPin pin) {
-        Schema now = Check.present(current, "a schema is loaded before it is pinned");
+    private Catalog register(SchemaPin pin) {
+        Catalog now = Check.present(current, "a schema is loaded before it is pinned");
         pins.put(pin, Timestamp.MAX);
         if (pin.schema() != now) {
             pin.moveTo(now);
@@ -166,7 +166,7 @@ public final class SchemaLeases {
 
     /// A released version is never used again, even if a renewal that overlapped was granted.
     private boolean dropUnpinned() {
-        Schema now = current;
+        Catalog now = current;
         if (now == null || leases.isEmpty() || leases.firstKey() >= now.version()) {
             return false;
         }

@@ -2,7 +2,7 @@ package io.quorate.sql.ddl.lease;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,13 +12,13 @@ import java.util.TreeMap;
 /// schema, so changes to these tables wait for the transaction.
 public final class SchemaPin {
     private final Map<Long, Integer> tableVersions = new TreeMap<>(); // guarded by this
-    private volatile Schema schema;
+    private volatile Catalog schema;
 
-    public SchemaPin(Schema schema) {
+    public SchemaPin(Catalog schema) {
         this.schema = schema;
     }
 
-    Schema schema() {
+    Catalog schema() {
         return schema;
     }
 
@@ -28,7 +28,7 @@ public final class SchemaPin {
     }
 
     /// Throws SERIALIZATION_FAILURE if a written table has another version in `other`, or is gone.
-    public synchronized void requireUnchangedIn(Schema other) {
+    public synchronized void requireUnchangedIn(Catalog other) {
         tableVersions.forEach((oid, version) -> {
             TableDescriptor now = other.table(oid);
             if (now == null || now.version() != version) {
@@ -37,12 +37,12 @@ public final class SchemaPin {
         });
     }
 
-    synchronized boolean isGoodFor(Schema other) {
+    synchronized boolean isGoodFor(Catalog other) {
         return tableVersions.entrySet().stream()
                 .allMatch(wrote -> allowsWrites(other, wrote.getKey(), wrote.getValue()));
     }
 
-    synchronized void moveTo(Schema newer) {
+    synchronized void moveTo(Catalog newer) {
         if (isGoodFor(newer)) {
             schema = newer;
         }
@@ -53,7 +53,7 @@ public final class SchemaPin {
         return allowsWrites(schema, table.oid(), table.version());
     }
 
-    static boolean allowsWrites(Schema schema, long oid, int version) {
+    static boolean allowsWrites(Catalog schema, long oid, int version) {
         TableDescriptor table = schema.table(oid);
         return table != null && table.version() == version && !table.writesBlocked();
     }

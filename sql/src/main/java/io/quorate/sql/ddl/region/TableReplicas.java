@@ -8,6 +8,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Option;
@@ -46,7 +47,7 @@ public final class TableReplicas {
     }
 
     /// The catalog gets as many replicas as any table, because no table can be used without it.
-    public static ReplicaPolicy policyOf(Schema schema) {
+    public static ReplicaPolicy policyOf(Catalog schema) {
         List<ReplicaPolicy.Rule> rules = new ArrayList<>();
         for (TableDescriptor table : schema.tables()) {
             if (table.replicas() > DEFAULT) {
@@ -65,7 +66,7 @@ public final class TableReplicas {
     }
 
     /// The most replicas that any data is to have.
-    public static int maxOf(Schema schema) {
+    public static int maxOf(Catalog schema) {
         return schema.tables().stream()
                 .mapToInt(TableDescriptor::replicas)
                 .reduce(DEFAULT, Math::max);

@@ -10,7 +10,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.SchemaLeases;
@@ -57,7 +57,7 @@ public final class SchemaManager {
     private final SchemaLeases leases;
 
     /// The last schema installed in which no table is blocked.
-    private volatile @Nullable Schema unblocked;
+    private volatile @Nullable Catalog unblocked;
 
     /// No node has, nor ever gets again, a lease on a version below this one.
     private volatile long everyoneAt;
@@ -88,9 +88,9 @@ public final class SchemaManager {
         stopped = true;
     }
 
-    /// The newest schema this node knows; loads it if it never did.
-    public Schema schema() {
-        Schema known = leases.current();
+    /// The newest catalog this node knows; loads it if it never did.
+    public Catalog catalog() {
+        Catalog known = leases.current();
         return known != null ? known : reload();
     }
 
@@ -100,24 +100,24 @@ public final class SchemaManager {
 
     /// Catches up if the lease may have expired, as after a pause or a partition.
     public void refresh() {
-        Schema known = schema();
+        Catalog known = catalog();
         if (!leases.isLeased(known) && !leases.renew(known.version())) {
             reload();
         }
     }
 
     /// Whether a table of this schema may be in the middle of a change.
-    public boolean mayHaveBlockedTables(Schema schema) {
+    public boolean mayHaveBlockedTables(Catalog schema) {
         return schema != unblocked;
     }
 
-    /// The schema in the snapshot of a transaction that has not changed it.
+    /// The catalog in the snapshot of a transaction that has not changed it.
     ///
     /// @param known an earlier version, so that only the differences are read
-    public Schema schemaAt(Transaction transaction, @Nullable Schema known) {
-        Schema loaded = store.load(transaction, known);
+    public Catalog catalogAt(Transaction transaction, @Nullable Catalog known) {
+        Catalog loaded = store.load(transaction, known);
         adopt(loaded);
-        Schema now = schema();
+        Catalog now = catalog();
         return now.version() == loaded.version() ? now : loaded;
     }
 
@@ -135,7 +135,7 @@ public final class SchemaManager {
     /// out.
     public Timestamp maxCommit(SchemaPin pin) {
         while (true) {
-            Schema before = schema();
+            Catalog before = catalog();
             Timestamp until = leases.maxCommit(pin);
             if (!until.equals(Timestamp.ZERO)) {
                 return until;
@@ -151,13 +151,13 @@ public final class SchemaManager {
     ///
     /// @param hasTurn whether the caller has the turn to change the schema in another transaction
     long blockWrites(Set<Long> tables, boolean hasTurn, SchemaWaiter waiter) {
-        Schema blocking =
+        Catalog blocking =
                 commitAlone(
                                 hasTurn,
                                 waiter,
                                 change -> {
                                     for (long oid : tables) {
-                                        TableDescriptor table = change.open().table(oid);
+                                        TableDescriptor table = change.openCatalog().table(oid);
                                         if (table != null) {
                                             change.block(table);
                                         }
@@ -178,22 +178,22 @@ public final class SchemaManager {
                         waiter,
                         change -> {
                             // The previous change may not have reached this node yet.
-                            adopt(change.open());
+                            adopt(change.openCatalog());
                             for (long oid : tables) {
-                                TableDescriptor table = change.open().table(oid);
+                                TableDescriptor table = change.openCatalog().table(oid);
                                 if (table != null && table.writesBlocked()) {
                                     change.put(table);
                                 }
                             }
                         });
-        Schema result = unblocking.result();
+        Catalog result = unblocking.result();
         if (unblocking.hasChanges()) {
             notifyNodes(result.version());
         }
         adopt(result);
     }
 
-    /// Changes the schema in a transaction of its own.
+    /// Changes tables of any database in a transaction of its own.
     public void changeAlone(SchemaWaiter waiter, Consumer<SchemaTransaction> body) {
         commitAlone(false, waiter, body).afterCommit();
     }
@@ -216,7 +216,7 @@ public final class SchemaManager {
                         this,
                         transaction,
                         Isolation.READ_COMMITTED,
-                        new TemporaryObjects(store, this::newId, 0),
+                        new TemporaryObjects(this::newId),
                         () -> null,
                         hasTurn);
         change.limitWaits(waiter.lockTimeoutMillis());
@@ -278,7 +278,7 @@ public final class SchemaManager {
 
     /// Tells every node, this one included, of a schema that was just committed here. Returns when all
     /// of them work with it, or have lost their leases; where the caller's work is cancelled, when this one does.
-    void announce(Schema committed) {
+    void announce(Catalog committed) {
         List<Tasks.Task> calls = notifyNodes(committed.version());
         install(committed);
         Cancellation.seeThrough(env, "spread-schema", () -> spread(committed.version(), calls));
@@ -321,7 +321,7 @@ public final class SchemaManager {
     /// Whether this node has `version` or a later one, after loading it if necessary.
     private boolean learn(long version) {
         try {
-            return schema().version() >= version || reload().version() >= version;
+            return catalog().version() >= version || reload().version() >= version;
         } catch (QuorateException unreachable) {
             log.debug("schema not loaded reason=\"{}\"", unreachable.message());
             return false;
@@ -352,24 +352,24 @@ public final class SchemaManager {
                         Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, readOnly, false, 0));
     }
 
-    private Schema reload() {
+    private Catalog reload() {
         Transaction transaction = begin(true);
         try {
-            return schemaAt(transaction, leases.current());
+            return catalogAt(transaction, leases.current());
         } finally {
             transaction.rollback();
         }
     }
 
-    private void adopt(Schema committed) {
-        Schema known = leases.current();
+    private void adopt(Catalog committed) {
+        Catalog known = leases.current();
         if (known == null || committed.version() > known.version()) {
             leases.renew(committed.version());
             install(committed);
         }
     }
 
-    private void install(Schema committed) {
+    private void install(Catalog committed) {
         if (leases.install(committed)) {
             if (committed.tables().stream().noneMatch(TableDescriptor::writesBlocked)) {
                 unblocked = committed;
@@ -388,7 +388,7 @@ public final class SchemaManager {
 
     private void renewOrReload() {
         try {
-            leases.renew(schema().version());
+            leases.renew(catalog().version());
             reload();
         } catch (QuorateException notNow) {
             log.debug("schema lease not renewed reason=\"{}\"", notNow.message());

@@ -4,7 +4,9 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -30,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +73,9 @@ public final class SchemaTransaction {
     private final Supplier<@Nullable SchemaPin> earlierWrites;
 
     /// The committed schema when the turn was taken; nobody else changes it afterwards.
-    private @Nullable Schema atTurn;
+    private @Nullable Catalog atTurn;
 
-    private @Nullable Schema working;
+    private @Nullable Catalog working;
     private long baseVersion;
     private boolean hasTurn;
     private boolean changed;
@@ -118,8 +121,8 @@ public final class SchemaTransaction {
 
     /// The schema to look names up in: the changed one, or the node's newest before the first change.
     public Schema known() {
-        Schema schema = working;
-        return temporary.over(schema != null ? schema : manager.schema());
+        Catalog schema = working;
+        return temporary.over(schema != null ? schema : manager.catalog());
     }
 
     /// Runs a DDL statement. If another change commits before it gets the turn, what it looked up until
@@ -127,7 +130,7 @@ public final class SchemaTransaction {
     public <T> T runStatement(Supplier<T> statement, Runnable beforeRestart) {
         requireWritesValid();
         TemporaryObjects.State before = temporary.mark();
-        resolvedIn = isOpen() ? NO_VERSION : manager.schema().version();
+        resolvedIn = isOpen() ? NO_VERSION : manager.catalog().version();
         mustRestart = false;
         try {
             return statement.get();
@@ -183,13 +186,14 @@ public final class SchemaTransaction {
     /// The schema to change, after waiting for whoever changes it now.
     public Schema open() {
         if (!isLocal) {
-            openShared();
+            openCatalog();
         }
         return known();
     }
 
-    private Schema openShared() {
-        Schema schema = working;
+    /// All databases as changed so far, after waiting for whoever changes them now.
+    public Catalog openCatalog() {
+        Catalog schema = working;
         if (schema == null) {
 
             if (!hasTurn) {
@@ -249,9 +253,9 @@ public final class SchemaTransaction {
     /// blocked for everybody else only.
     ///
     /// @return the schema as it is stored
-    private Schema load() {
+    private Catalog load() {
         transaction.beginStatement();
-        Schema stored = stored();
+        Catalog stored = stored();
         if (atTurn == null) {
             atTurn = stored;
         } else {
@@ -259,18 +263,18 @@ public final class SchemaTransaction {
                     atTurn.tables().stream().anyMatch(table -> wasChangedByOthers(table, stored));
         }
         baseVersion = stored.version();
-        SchemaObjects objects = stored.objects();
+        Catalog unblocked = stored;
         for (long oid : blocked) {
             TableDescriptor table = stored.table(oid);
             if (table != null && table.writesBlocked()) {
-                objects = objects.with(table.withWritesBlocked(false));
+                unblocked = unblocked.with(table.withWritesBlocked(false));
             }
         }
-        working = objects == stored.objects() ? stored : store.picture(baseVersion, objects);
+        working = unblocked;
         return stored;
     }
 
-    private boolean wasChangedByOthers(TableDescriptor before, Schema stored) {
+    private boolean wasChangedByOthers(TableDescriptor before, Catalog stored) {
         TableDescriptor now = stored.table(before.oid());
         return (now == null || now.version() != before.version())
                 && !written.contains(before.oid())
@@ -278,8 +282,8 @@ public final class SchemaTransaction {
     }
 
     /// The schema as the transaction sees it in the catalog.
-    private Schema stored() {
-        return changed ? store.load(transaction) : store.load(transaction, manager.schema());
+    private Catalog stored() {
+        return changed ? store.load(transaction) : store.load(transaction, manager.catalog());
     }
 
     /// After the transaction's writes went back to a savepoint.
@@ -306,7 +310,7 @@ public final class SchemaTransaction {
         }
         if (earlierWrites.get() != null) {
             // The block waits for every pin, ours included, so the turn must replace that first.
-            openShared();
+            openCatalog();
         }
         blocked.addAll(others);
         SchemaWaiter waiter = new SchemaWaiter(transaction, lockTimeoutMillis);
@@ -314,7 +318,7 @@ public final class SchemaTransaction {
         if (!hasTurn) {
             takeTurn();
         }
-        Schema stored = load();
+        Catalog stored = load();
         if (stored.version() != blockedIn && !keepsSnapshot) {
             // Before we had the turn a writer may have lifted the block. Even if another change
             // has set it again since, the writers in between have yet to finish.
@@ -393,7 +397,7 @@ public final class SchemaTransaction {
     public void remove(TableDescriptor table) {
         takenOver.remove(table.oid());
         removed.add(table.oid());
-        change(table.schema(), () -> writer.remove(table), objects -> objects.without(table));
+        change(table.schema(), out -> out.remove(table), objects -> objects.without(table));
     }
 
     public void remove(Relation relation) {
@@ -406,88 +410,130 @@ public final class SchemaTransaction {
     }
 
     public void put(NamespaceDescriptor namespace) {
-        change(namespace.name(), () -> writer.put(namespace), objects -> objects.with(namespace));
+        change(namespace.name(), out -> out.put(namespace), objects -> objects.with(namespace));
     }
 
     public void remove(NamespaceDescriptor namespace) {
         change(
                 namespace.name(),
-                () -> writer.remove(namespace),
+                out -> out.remove(namespace),
                 objects -> objects.without(namespace));
     }
 
     public void put(TypeDescriptor type) {
-        change(type.schema(), () -> writer.put(type), objects -> objects.with(type));
+        change(type.schema(), out -> out.put(type), objects -> objects.with(type));
     }
 
     public void remove(TypeDescriptor type) {
-        change(type.schema(), () -> writer.remove(type), objects -> objects.without(type));
+        change(type.schema(), out -> out.remove(type), objects -> objects.without(type));
     }
 
     public void put(SequenceDescriptor sequence) {
-        change(sequence.schema(), () -> writer.put(sequence), objects -> objects.with(sequence));
+        change(sequence.schema(), out -> out.put(sequence), objects -> objects.with(sequence));
     }
 
     public void remove(SequenceDescriptor sequence) {
         droppedSequences.add(sequence.oid());
         change(
                 sequence.schema(),
-                () -> writer.remove(sequence),
+                out -> out.remove(sequence),
                 objects -> objects.without(sequence));
     }
 
     public void put(ViewDescriptor view) {
-        change(view.schema(), () -> writer.put(view), objects -> objects.with(view));
+        change(view.schema(), out -> out.put(view), objects -> objects.with(view));
     }
 
     public void remove(ViewDescriptor view) {
-        change(view.schema(), () -> writer.remove(view), objects -> objects.without(view));
+        change(view.schema(), out -> out.remove(view), objects -> objects.without(view));
     }
 
     public void put(RoleDescriptor role) {
-        change("", () -> writer.put(role), objects -> objects.with(role));
+        changeIn(Catalog.SHARED, out -> out.put(role), objects -> objects.with(role));
     }
 
     public void remove(RoleDescriptor role) {
-        change("", () -> writer.remove(role), objects -> objects.without(role));
+        changeIn(Catalog.SHARED, out -> out.remove(role), objects -> objects.without(role));
     }
 
     public void put(RightsDescriptor rights) {
-        change("", () -> writer.put(rights), objects -> objects.with(rights));
+        boolean isOfDatabase = openCatalog().database(rights.object()) != null;
+        changeIn(
+                isOfDatabase ? Catalog.SHARED : temporary.database(),
+                out -> out.put(rights),
+                objects -> objects.with(rights));
+    }
+
+    public void put(DatabaseDescriptor database) {
+        Catalog catalog = openCatalog();
+        writer.put(database);
+        changed = true;
+        working = catalog.with(database);
+    }
+
+    /// Removes a database with everything in it. Its rows are left to [DeadStorages].
+    public void remove(DatabaseDescriptor database) {
+        long oid = database.oid();
+        comment(new CommentTarget(CommentTarget.DATABASE, oid, 0), null);
+        changeIn(Catalog.SHARED, out -> out.removeRights(oid), all -> all.withoutRights(oid));
+        Catalog catalog = openCatalog();
+        removed.addAll(catalog.objects(oid).tables().keySet());
+        droppedSequences.addAll(catalog.objects(oid).sequences().keySet());
+        writer.remove(database);
+        working = catalog.without(database);
     }
 
     /// @param text null to take the comment away
     public void comment(CommentTarget target, @Nullable String text) {
-        String namespace = temporary.has(target) ? temporary.namespace() : "";
-        if (text == null) {
-            change(
-                    namespace,
-                    () -> writer.removeComment(target),
-                    objects -> objects.withoutComment(target));
+        Consumer<CatalogWriter> write =
+                text == null
+                        ? out -> out.removeComment(target)
+                        : out -> out.putComment(target, text);
+        UnaryOperator<SchemaObjects> change =
+                objects ->
+                        text == null
+                                ? objects.withoutComment(target)
+                                : objects.withComment(target, text);
+        if (target.isShared()) {
+            changeIn(Catalog.SHARED, write, change);
         } else {
-            change(
-                    namespace,
-                    () -> writer.putComment(target, text),
-                    objects -> objects.withComment(target, text));
+            change(temporary.has(target) ? temporary.namespace() : "", write, change);
         }
     }
 
+    /// Changes an object of the session's database, or a temporary one.
+    ///
     /// @param namespace that the object is in
     /// @param write stores the change for all nodes
-    private void change(String namespace, Runnable write, UnaryOperator<SchemaObjects> change) {
+    private void change(
+            String namespace, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
         if (temporary.isNamespace(namespace)) {
             temporary.change(change);
-            return;
+        } else {
+            changeIn(temporary.database(), write, change);
         }
-        Schema schema = openShared();
-        write.run();
-        replace(change.apply(schema.objects()));
+    }
+
+    /// Changes the objects of a scope of the [Catalog].
+    public void changeIn(
+            long scope, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
+        Catalog catalog = openCatalog();
+        if (scope != Catalog.SHARED && catalog.database(scope) == null) {
+            throw Catalog.databaseDropped();
+        }
+        CatalogWriter out = writer.in(scope);
+        write.accept(out);
+        SchemaObjects objects = change.apply(catalog.objects(scope));
+        changed = true;
+        working =
+                catalog.with(
+                        scope, scope == Catalog.SHARED ? objects : withoutOrphans(objects, out));
     }
 
     /// Makes the changes ready to commit. Waits until no node uses a version before the one this
     /// transaction started from.
     public void beforeCommit() {
-        Schema schema = working;
+        Catalog schema = working;
         if (schema == null) {
             return;
         }
@@ -515,9 +561,9 @@ public final class SchemaTransaction {
     }
 
     /// The schema that the commit leaves.
-    Schema result() {
-        Schema schema = Check.present(working, "the schema was opened");
-        return changed ? store.picture(baseVersion + 1, schema.objects()) : schema;
+    Catalog result() {
+        Catalog schema = Check.present(working, "the schema was opened");
+        return changed ? schema.withVersion(baseVersion + 1) : schema;
     }
 
     /// After the commit: waits until every node works with the new version.
@@ -576,24 +622,30 @@ public final class SchemaTransaction {
 
     private void store(TableDescriptor table) {
         written.add(table.oid());
-        change(table.schema(), () -> writer.put(table), objects -> objects.with(table));
+        if (temporary.has(table)) {
+            temporary.change(objects -> objects.with(table));
+            return;
+        }
+        changeIn(
+                openCatalog().databaseOfTable(table.oid(), temporary.database()),
+                out -> out.put(table),
+                objects -> objects.with(table));
     }
 
-    private void replace(SchemaObjects objects) {
+    private static SchemaObjects withoutOrphans(SchemaObjects objects, CatalogWriter out) {
         SchemaObjects kept = objects;
         for (CommentTarget orphan : objects.orphanedComments()) {
-            writer.removeComment(orphan);
+            out.removeComment(orphan);
             kept = kept.withoutComment(orphan);
         }
         for (long orphan : objects.orphanedRights()) {
-            writer.removeRights(orphan);
+            out.removeRights(orphan);
             kept = kept.withoutRights(orphan);
         }
-        changed = true;
-        working = store.picture(baseVersion, kept);
+        return kept;
     }
 
-    private static boolean areBlocked(Schema schema, Set<Long> tables) {
+    private static boolean areBlocked(Catalog schema, Set<Long> tables) {
         return tables.stream()
                 .map(schema::table)
                 .allMatch(table -> table == null || table.writesBlocked());

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.MemoryPool;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorSizes;
-import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.parse.ast.TableStatement.OnCommit;
 import io.quorate.sql.row.Keys;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class TemporaryObjects {
     private static final State NOTHING = new State(SchemaObjects.NONE, Map.of());
 
-    private final CatalogStore store;
+    private final long database;
     private final LongSupplier ids;
     private final String namespace;
     private final Set<Long> written = new TreeSet<>();
@@ -50,19 +50,19 @@ public final class TemporaryObjects {
     public record State(SchemaObjects objects, Map<Long, OnCommit> onCommit) {}
 
     /// The last schema that was shown with the temporary objects in it.
-    private record Picture(Schema shared, SchemaObjects objects, Schema whole) {}
+    private record Picture(Catalog shared, SchemaObjects objects, Schema whole) {}
 
-    /// For work that creates none.
-    TemporaryObjects(CatalogStore store, LongSupplier ids, int session) {
-        this(store, ids, session, new MemoryAccount(MemoryPool.unlimited()));
+    /// For work that creates none and belongs to no database.
+    TemporaryObjects(LongSupplier ids) {
+        this(Catalog.SHARED, ids, 0, new MemoryAccount(MemoryPool.unlimited()));
     }
 
+    /// @param database the oid of the session's
     /// @param ids gives oids
     /// @param session a number that other sessions of the node do not have
-    public TemporaryObjects(
-            CatalogStore store, LongSupplier ids, int session, MemoryAccount account) {
+    public TemporaryObjects(long database, LongSupplier ids, int session, MemoryAccount account) {
         memory = account.open("a temporary object");
-        this.store = store;
+        this.database = database;
         this.ids = ids;
         this.namespace = Schema.TEMPORARY + "_" + session;
     }
@@ -103,25 +103,23 @@ public final class TemporaryObjects {
         return target.classOid() != CommentTarget.NAMESPACE && current.objects().has(target);
     }
 
-    /// A schema of the cluster's as this session sees it.
-    public Schema over(Schema shared) {
+    /// The oid of the session's database.
+    public long database() {
+        return database;
+    }
+
+    /// What this session sees of a catalog: its database, with its temporary objects.
+    public Schema over(Catalog shared) {
         SchemaObjects objects = current.objects();
         if (objects == SchemaObjects.NONE) {
-            return shared;
+            return shared.schema(database);
         }
         Picture last = picture;
         if (last == null || last.shared() != shared || last.objects() != objects) {
-            SchemaObjects all = shared.objects().and(objects);
-            last = new Picture(shared, objects, store.picture(shared.version(), all));
+            last = new Picture(shared, objects, shared.schemaWith(database, objects));
             picture = last;
         }
         return last.whole();
-    }
-
-    /// The cluster's schema behind one that [#over] gave.
-    public Schema under(Schema schema) {
-        Picture last = picture;
-        return last != null && last.whole() == schema ? last.shared() : schema;
     }
 
     void change(UnaryOperator<SchemaObjects> change) {

@@ -6,7 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
@@ -80,7 +80,7 @@ public final class StatisticsKeeper {
         schemas.changeAlone(
                 new SchemaWaiter(reader, 0),
                 change -> {
-                    TableDescriptor now = change.open().table(table.oid());
+                    TableDescriptor now = change.openCatalog().table(table.oid());
                     if (now != null
                             && !now.writesBlocked()
                             && now.primary().storage() == table.primary().storage()) {
@@ -138,7 +138,7 @@ public final class StatisticsKeeper {
     }
 
     private void analyzeDueTables() {
-        Schema schema = schemas.schema();
+        Catalog schema = schemas.catalog();
         changed.keySet().removeIf(oid -> schema.table(oid) == null);
         for (Map.Entry<Long, LongAdder> each : Map.copyOf(changed).entrySet()) {
             TableDescriptor table = schema.table(each.getKey());

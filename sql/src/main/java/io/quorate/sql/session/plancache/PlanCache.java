@@ -1,16 +1,17 @@
 package io.quorate.sql.session.plancache;
 
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The plans of a node for its newest schema, by search path. When the plans that were added exceed its
+/// The plans of a node for its newest catalog, by database and search path. When the plans that were added exceed its
 /// budget, it starts empty.
 public final class PlanCache {
-    /// Of search paths; beyond it, all are forgotten.
-    private static final int SPACES_MAX = 64;
+    /// Of pairs of database and search path; beyond it, all are forgotten.
+    private static final int SPACES_MAX = 256;
 
     private volatile Newest newest = new Newest(null);
 
@@ -21,24 +22,27 @@ public final class PlanCache {
         this.bytesMax = bytesMax;
     }
 
-    private record Newest(
-            @Nullable Schema schema, ConcurrentHashMap<List<String>, PlanSpace> spaces) {
-        Newest(@Nullable Schema schema) {
-            this(schema, new ConcurrentHashMap<>());
+    private record Key(long database, List<String> searchPath) {}
+
+    private record Newest(@Nullable Catalog catalog, ConcurrentHashMap<Key, PlanSpace> spaces) {
+        Newest(@Nullable Catalog catalog) {
+            this(catalog, new ConcurrentHashMap<>());
         }
     }
 
     /// @param schema the newest that the node knows, and nothing that only one session sees
     public PlanSpace space(Schema schema, List<String> searchPath) {
         Newest now = newest;
-        if (now.schema() != schema || now.spaces().size() > SPACES_MAX) {
+        if (now.catalog() != schema.catalog() || now.spaces().size() > SPACES_MAX) {
             clear();
             now.spaces().values().forEach(PlanSpace::retire);
-            now = new Newest(schema);
+            now = new Newest(schema.catalog());
             newest = now;
         }
         return now.spaces()
-                .computeIfAbsent(searchPath, path -> new PlanSpace(schema, path, this::added));
+                .computeIfAbsent(
+                        new Key(schema.databaseOid(), searchPath),
+                        _ -> new PlanSpace(schema, searchPath, this::added));
     }
 
     private void added(long bytes) {

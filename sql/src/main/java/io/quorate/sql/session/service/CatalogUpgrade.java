@@ -4,6 +4,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.ddl.DefinitionUpgrade;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import java.util.List;
@@ -21,12 +22,13 @@ public final class CatalogUpgrade {
 
     /// If the statement fails, unbound definitions go on working as before, and the next connection tries again.
     ///
-    /// @param sessions opens a session with default settings
+    /// @param sessions opens a session of the first database, the only one that can have unbound
+    ///     definitions, with default settings
     public void runOnce(SchemaManager schemas, Supplier<Session> sessions) {
         if (done) {
             return;
         }
-        if (!DefinitionUpgrade.isNeeded(schemas.schema())) {
+        if (!DefinitionUpgrade.isNeeded(schemas.catalog().schema(DatabaseDescriptor.FIRST_OID))) {
             done = true;
             return;
         }

@@ -32,7 +32,6 @@ public record Services(
         Planner planner,
         PlanCache plans,
         CatalogFunctions catalogFunctions,
-        String database,
         NodeMemory memory,
         ClientLimits limits,
         TemporaryFiles files,

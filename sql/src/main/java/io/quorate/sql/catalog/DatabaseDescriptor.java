@@ -1,0 +1,77 @@
+package io.quorate.sql.catalog;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A database: a set of schemas that sessions of other databases cannot see. Its owner and its
+/// privileges are in the [RightsDescriptor] of its oid.
+///
+/// @param connectionLimit in the whole cluster; -1 for none
+/// @param settings the defaults of new sessions, in the order in which they were set
+public record DatabaseDescriptor(
+        long oid,
+        String name,
+        int connectionLimit,
+        boolean allowsConnections,
+        boolean isTemplate,
+        Map<String, String> settings,
+        List<Extension> extensions) {
+    /// The database that a cluster begins with, named `quorate` unless it was renamed.
+    public static final long FIRST_OID = 5;
+
+    public static final String FIRST_NAME = "quorate";
+
+    /// What CREATE DATABASE copies by default.
+    public static final String DEFAULT_TEMPLATE = "template1";
+
+    /// The procedural language that every PostgreSQL database has, and that dumps therefore name.
+    public static final Extension PLPGSQL = new Extension(13_564, "plpgsql", 11);
+
+    /// The databases that exist until the catalog says otherwise.
+    public static final List<DatabaseDescriptor> INITIAL =
+            List.of(
+                    initial(1, DEFAULT_TEMPLATE, true, true),
+                    initial(4, "template0", false, true),
+                    initial(FIRST_OID, FIRST_NAME, true, false),
+                    initial(6, "postgres", true, false));
+
+    /// @param namespace the oid of the schema that holds its functions
+    public record Extension(long oid, String name, long namespace) {}
+
+    public DatabaseDescriptor {
+        settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
+        extensions = List.copyOf(extensions);
+    }
+
+    private static DatabaseDescriptor initial(
+            long oid, String name, boolean allowsConnections, boolean isTemplate) {
+        return new DatabaseDescriptor(
+                oid, name, -1, allowsConnections, isTemplate, Map.of(), List.of(PLPGSQL));
+    }
+
+    public @Nullable Extension extension(String wanted) {
+        return extensions.stream()
+                .filter(each -> each.name().equals(wanted))
+                .findAny()
+                .orElse(null);
+    }
+
+    public DatabaseDescriptor withName(String newName) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::name).to(newName).build();
+    }
+
+    public DatabaseDescriptor withOptions(int limit, boolean allows, boolean template) {
+        return new DatabaseDescriptor(oid, name, limit, allows, template, settings, extensions);
+    }
+
+    public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::settings).to(newSettings).build();
+    }
+
+    public DatabaseDescriptor withExtensions(List<Extension> newExtensions) {
+        return RecordCopy.of(this).set(DatabaseDescriptor::extensions).to(newExtensions).build();
+    }
+}
