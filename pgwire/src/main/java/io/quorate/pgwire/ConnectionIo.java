@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// The two ends of a connection as its virtual thread sees them: messages to wait for, a buffer to
 /// send. Reading stops while too many bytes wait; sending waits while the client does not read.
 final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
-    private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
+    static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
 
     /// Of waiting messages, as [InputMemory] counts them.
     private static final long WAITING_BYTES_MAX = 768 << 10;
@@ -103,7 +103,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         return message;
     }
 
-    /// As [#next()]; null if none comes in time. The message before it is no longer counted.
+    /// As [#next()]; null if none comes in time, or after [#wake]. The message before it is no longer counted.
     @Nullable FrontendMessage next(long timeoutNanos) {
         if (taken.isEmpty()) {
             previousBytes += takenBytes;
@@ -224,6 +224,11 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         ByteWriter one = new ByteWriter(1);
         one.putByte(value);
         send(one);
+    }
+
+    /// Ends a wait in [#next(long)]. From any thread.
+    void wake() {
+        mailbox.post(new Batch(List.of(), 0));
     }
 
     void post(FrontendMessage message) {

@@ -1,5 +1,6 @@
 package io.quorate.pgwire;
 
+import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
@@ -32,6 +33,7 @@ final class Conversation {
     /// Which settings were compared with those reported last.
     private Map<String, String> settingsSeen = Map.of();
 
+    private final Clock clock;
     private final BooleanSupplier shuttingDown;
     private final Portals portals;
     private final CopyFlow copies;
@@ -42,11 +44,13 @@ final class Conversation {
     private boolean idle = true;
 
     Conversation(
+            Clock clock,
             Session session,
             ConnectionIo io,
             ReplyWriter reply,
             Map<String, String> reported,
             BooleanSupplier shuttingDown) {
+        this.clock = clock;
         this.shuttingDown = shuttingDown;
         this.session = session;
         this.io = io;
@@ -56,13 +60,26 @@ final class Conversation {
         copies = new CopyFlow(io, reply);
     }
 
-    /// Waits for the client's next message. Throws when an idle timeout expires, which ends the connection.
+    /// Waits for the client's next message, and sends notifications meanwhile. Throws when an idle timeout expires,
+    /// which ends the connection.
     FrontendMessage awaitMessage() {
-        long timeoutMillis = idle ? session.idleTimeoutMillis() : 0;
-        FrontendMessage message =
-                timeoutMillis == 0 ? io.next() : io.next(timeoutMillis * 1_000_000);
-        if (message != null) {
-            return message;
+        if (!idle) {
+            return io.next();
+        }
+        long timeoutMillis = session.idleTimeoutMillis();
+        long timeoutNanos =
+                timeoutMillis == 0 ? ConnectionIo.FOREVER_NANOS : timeoutMillis * 1_000_000;
+        long startNanos = timeoutMillis == 0 ? 0 : clock.nanos();
+        for (long leftNanos = timeoutNanos; leftNanos > 0; ) {
+            FrontendMessage message = io.next(leftNanos);
+            if (message != null) {
+                return message;
+            }
+            sendNotifications();
+            io.send(reply.buffer());
+            if (timeoutMillis > 0) {
+                leftNanos = timeoutNanos - (clock.nanos() - startNanos);
+            }
         }
         throw session.transactionStatus() == TransactionStatus.IDLE
                 ? new QuorateException(
@@ -357,6 +374,7 @@ final class Conversation {
             portals.closeAll();
         }
         sendNotices();
+        sendNotifications();
         sendChangedSettings();
         reply.readyForQuery(session.transactionStatus());
         io.send(reply.buffer());
@@ -404,6 +422,15 @@ final class Conversation {
             }
         }
         return new QuorateException(ErrorCode.PROTOCOL_VIOLATION, malformed.error());
+    }
+
+    private void sendNotifications() {
+        for (Session.Notification notification : session.takeNotifications()) {
+            reply.notification(notification);
+            if (reply.buffer().length() >= FLUSH_BYTES) {
+                io.send(reply.buffer());
+            }
+        }
     }
 
     private void sendNotices() {

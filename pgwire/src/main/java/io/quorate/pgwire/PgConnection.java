@@ -77,6 +77,11 @@ final class PgConnection implements Client {
         return key == cancelKey;
     }
 
+    @Override
+    public void wake() {
+        io.wake();
+    }
+
     /// Ends the connection from outside: the client gets 57P01.
     @Override
     public void disconnect() {
@@ -196,7 +201,7 @@ final class PgConnection implements Client {
 
     private void serve(Session session, Map<String, String> reported) {
         Conversation conversation =
-                new Conversation(session, io, reply, reported, () -> shuttingDown);
+                new Conversation(env.clock(), session, io, reply, reported, () -> shuttingDown);
         try {
             boolean open = true;
             while (open) {

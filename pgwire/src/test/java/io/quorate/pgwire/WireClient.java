@@ -65,6 +65,10 @@ final class WireClient implements AutoCloseable {
             case '1' -> "Parsed";
             case '2' -> "Bound";
             case '3' -> "Closed";
+            case 'A' -> {
+                body.getInt();
+                yield "Notification " + string(body) + "=" + string(body);
+            }
             case 'C' -> string(body);
             case 'D' -> "Row " + list(body, () -> text(body, body.getInt()));
             case 'E', 'N' -> diagnostic(body);

@@ -29,6 +29,7 @@ import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.SqlSession;
@@ -184,6 +185,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         files,
                         stages,
                         new ClusterSessions(env, meta::nodes, new OwnSessions()),
+                        new NotificationHub(env, transactions, oracle, meta::nodes),
                         regions);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
@@ -226,8 +228,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
 
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
-        return new DeadStorages(
-                schemas, new TemporaryRows(env, meta::currentNodes, this::temporaryRows));
+        return services.notifications()
+                .withExpired(
+                        new DeadStorages(
+                                schemas,
+                                new TemporaryRows(env, meta::currentNodes, this::temporaryRows)));
     }
 
     private List<ByteSlice> temporaryRows() {
@@ -317,6 +322,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     /// Stops keeping the lease; open sessions end with their connections.
     @Override
     public void close() {
+        services.notifications().stop();
         services.statistics().stop();
         services.sequences().stop();
         schemas.stop();

@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.TransactionStatus;
 import java.util.List;
@@ -47,6 +48,14 @@ public final class ReplyWriter {
         int start = begin('S');
         string(name);
         string(value);
+        end(start);
+    }
+
+    public void notification(Session.Notification notification) {
+        int start = begin('A');
+        out.putInt(notification.processId());
+        string(notification.channel());
+        string(notification.payload());
         end(start);
     }
 

@@ -25,6 +25,9 @@ public interface Client {
         return false;
     }
 
+    /// Says that [Session#takeNotifications] has news. From any thread; does not block.
+    default void wake() {}
+
     /// Ends its connection, and with it the session: it gets ADMIN_SHUTDOWN. From any thread; does not
     /// wait for the end.
     void disconnect();

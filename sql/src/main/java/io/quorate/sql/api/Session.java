@@ -92,6 +92,12 @@ public interface Session extends AutoCloseable {
     /// Notices raised since the last call, to be sent before the reply they belong to.
     List<Notice> takeNotices();
 
+    /// The notifications that have arrived on the channels it listens on; none inside a transaction block.
+    /// [Client#wake] announces them. If this throws, some were lost and the connection must end.
+    default List<Notification> takeNotifications() {
+        return List.of();
+    }
+
     @Override
     void close();
 
@@ -106,6 +112,9 @@ public interface Session extends AutoCloseable {
     interface ScriptStatement {
         String text();
     }
+
+    /// @param processId of the session that sent it
+    record Notification(int processId, String channel, String payload) {}
 
     record Notice(
             String severity,

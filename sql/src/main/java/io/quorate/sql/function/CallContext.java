@@ -45,6 +45,11 @@ public interface CallContext {
 
     int backendPid();
 
+    /// Sends a notification when the transaction commits.
+    void sendNotification(String channel, String payload);
+
+    List<String> listeningChannels();
+
     /// Cancels what a session of the cluster runs; false, and a warning, where there is none.
     boolean cancelSession(int processId);
 

@@ -169,7 +169,7 @@ final class SessionStatements {
 
     Statement unlisten() {
         int position = tokens.next().position();
-        Name channel = tokens.at("*") ? new Name("*", tokens.next().position()) : tokens.name();
+        Name channel = tokens.accept("*") ? null : tokens.name();
         return new SessionStatement.Unlisten(channel, position);
     }
 

@@ -188,6 +188,16 @@ final class CallEnvironment implements CallContext, CatalogLookup {
     }
 
     @Override
+    public void sendNotification(String channel, String payload) {
+        transactions.channels().send(channel, payload);
+    }
+
+    @Override
+    public List<String> listeningChannels() {
+        return transactions.channels().listening();
+    }
+
+    @Override
     public boolean cancelSession(int processId) {
         return isSession(processId, services.sessions().cancel(processId));
     }

@@ -219,6 +219,7 @@ final class RowPortal implements QueryPortal {
     /// Runs the statement in a transaction of its own, again if it meets a conflict.
     private void changeAlone() {
         Settings.Mark settings = session.settings().mark();
+        int notifications = transactions.channels().mark();
         SchemaGuard guard = transactions.guard();
         for (int attempt = 0; ; attempt++) {
             Schema schema = unblockedSchema();
@@ -236,7 +237,7 @@ final class RowPortal implements QueryPortal {
                 }
                 calls.beginStatement(schema, transaction);
                 carryOut(ready, context(transaction, schema, newWorkspace()));
-                guard.commit(transaction);
+                transactions.commitWithNotifications(transaction);
                 return;
             } catch (QuorateException error) {
                 transaction.rollback();
@@ -244,6 +245,7 @@ final class RowPortal implements QueryPortal {
                     throw error;
                 }
                 session.settings().rollbackTo(settings);
+                transactions.channels().rollbackTo(notifications);
             } catch (RuntimeException | Error broken) {
                 transaction.rollback();
                 throw broken;
@@ -257,6 +259,7 @@ final class RowPortal implements QueryPortal {
     /// it meets a newer row.
     private void changeInTransaction() {
         Settings.Mark settings = session.settings().mark();
+        int notifications = transactions.channels().mark();
         Admitted admitted = admitInTransaction();
         calls.beginStatement(admitted.schema());
         for (int attempt = 0; ; attempt++) {
@@ -270,6 +273,7 @@ final class RowPortal implements QueryPortal {
                 }
                 admitted.transaction().restartStatement();
                 session.settings().rollbackTo(settings);
+                transactions.channels().rollbackTo(notifications);
                 admitted = admitInTransaction();
                 calls.see(admitted.schema());
             }

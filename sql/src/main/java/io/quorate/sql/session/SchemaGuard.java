@@ -183,16 +183,16 @@ final class SchemaGuard {
         return true;
     }
 
-    /// Commits within the lease of a schema that allows the transaction's writes.
-    void commit(Transaction transaction) {
+    /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
+    void commit(Transaction transaction, Timestamp limit) {
         SchemaPin held = pin;
         if (held == null || transactions.changesSchema()) {
             // A schema change has validated its earlier writes under the schema lock.
-            transaction.commit(Timestamp.MAX);
+            transaction.commit(limit);
             return;
         }
         try {
-            transaction.commit(() -> schemas.maxCommit(held));
+            transaction.commit(() -> Timestamp.min(limit, schemas.maxCommit(held)));
         } catch (QuorateException error) {
             if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
                 schemas.leases().unpinAtExpiry(held);

@@ -22,6 +22,7 @@ import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ParsedStatement;
@@ -131,7 +132,13 @@ public final class SqlSession implements Session {
                         this::newContext,
                         new TemporaryObjects(
                                 database, services.schemas()::newId, processId, memory.state()),
-                        memory);
+                        memory,
+                        new SessionChannels(
+                                services.notifications(),
+                                database,
+                                processId,
+                                client,
+                                memory.state().open("a notification")));
         calls = new CallEnvironment(this, services, settings, transactions, schema);
         utilities = new Utilities(this, services, settings, transactions, cursors);
         known = new CachedPlans(this, services, transactions);
@@ -469,10 +476,16 @@ public final class SqlSession implements Session {
     }
 
     @Override
+    public List<Notification> takeNotifications() {
+        return transactions.isExplicit() ? List.of() : transactions.channels().take();
+    }
+
+    @Override
     public void close() {
         try {
             transactions.rollback();
         } finally {
+            transactions.channels().close();
             memory.close();
             workspaces.closeAll();
             onClose.run();

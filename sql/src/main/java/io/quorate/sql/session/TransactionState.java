@@ -14,6 +14,7 @@ import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
 import io.quorate.txn.api.Isolation;
@@ -44,6 +45,7 @@ final class TransactionState {
     private final Reservation savepointMemory;
     private final TemporaryObjects temporary;
     private final SchemaGuard guard;
+    private final SessionChannels channels;
     private boolean explicit;
     private boolean implicit;
     private boolean failed;
@@ -64,6 +66,7 @@ final class TransactionState {
             DeferredChecks.Mark deferred,
             TemporaryObjects.State temporary,
             Settings.Mark settings,
+            int channels,
             long bytes) {}
 
     /// @param contexts makes one for a new statement of this transaction
@@ -74,7 +77,9 @@ final class TransactionState {
             Cursors cursors,
             Supplier<ExecutionContext> contexts,
             TemporaryObjects temporary,
-            SessionMemory memory) {
+            SessionMemory memory,
+            SessionChannels channels) {
+        this.channels = channels;
         deferred = new DeferredChecks(memory.running());
         savepointMemory = memory.state().open("a savepoint");
         this.temporary = temporary;
@@ -317,6 +322,7 @@ final class TransactionState {
                         deferred.mark(),
                         temporary.mark(),
                         changed,
+                        channels.mark(),
                         savepointMemory.bytes()));
     }
 
@@ -335,6 +341,7 @@ final class TransactionState {
         deferred.rollbackTo(savepoint.deferred());
         temporary.rollbackTo(savepoint.temporary());
         settings.rollbackTo(savepoint.settings());
+        channels.rollbackTo(savepoint.channels());
         SchemaTransaction own = changes;
         if (own != null) {
             own.restore();
@@ -375,7 +382,9 @@ final class TransactionState {
                 if (own != null) {
                     own.beforeCommit();
                 }
-                guard.commit(open);
+                commitWithNotifications(open);
+            } else {
+                channels.commit(null, _ -> {});
             }
         } catch (QuorateException refused) {
             rollback();
@@ -386,6 +395,15 @@ final class TransactionState {
             own.afterCommit();
         }
         return true;
+    }
+
+    /// Commits a transaction together with the pending LISTEN and NOTIFY commands.
+    void commitWithNotifications(Transaction open) {
+        channels.commit(open, limit -> guard.commit(open, limit));
+    }
+
+    SessionChannels channels() {
+        return channels;
     }
 
     void rollback() {
@@ -430,6 +448,7 @@ final class TransactionState {
 
         keepSavepoints(0);
         deferred.clear();
+        channels.rollbackTo(0);
         temporary.end(committed);
         explicit = false;
         implicit = false;

@@ -135,10 +135,20 @@ final class Utilities {
             case SessionStatement.Show show -> settings.show(show.name());
             case SessionStatement.Reset reset -> done(settings.reset(reset.name()));
             case SessionStatement.Discard discard -> done(discard(discard));
-            // Pools send it to reset a session, which never listens to anything.
-            case SessionStatement.Unlisten _ -> done("UNLISTEN");
-            case SessionStatement.Listen _, SessionStatement.Notify _ ->
-                    throw unsupported("LISTEN and NOTIFY", statement.position());
+            case SessionStatement.Listen listen -> {
+                transactions.channels().listen(listen.channel().text());
+                yield done("LISTEN");
+            }
+            case SessionStatement.Unlisten unlisten -> {
+                transactions
+                        .channels()
+                        .unlisten(unlisten.channel() == null ? null : unlisten.channel().text());
+                yield done("UNLISTEN");
+            }
+            case SessionStatement.Notify notify -> {
+                transactions.channels().send(notify.channel().text(), notify.payload());
+                yield done("NOTIFY");
+            }
             case SessionStatement.Lock lock -> throw unsupported("LOCK TABLE", lock.position());
             case TableStatement table -> changeSchema(() -> schemaStatements.run(table));
             case ObjectStatement object -> changeSchema(() -> schemaStatements.run(object));
@@ -268,6 +278,7 @@ final class Utilities {
                 settings.reset("all");
                 session.calls().discardSequences();
                 session.named().clear();
+                transactions.channels().unlisten(null);
                 cursors.close(new UtilityStatement.CloseCursor(null, discard.position()));
                 transactions.temporary().discard();
             }

@@ -112,6 +112,16 @@ final class TestContext implements CallContext, CatalogLookup {
     }
 
     @Override
+    public void sendNotification(String channel, String payload) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<String> listeningChannels() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public int backendPid() {
         return 42;
     }

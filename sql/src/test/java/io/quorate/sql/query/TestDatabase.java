@@ -214,6 +214,16 @@ final class TestDatabase {
         }
 
         @Override
+        public void sendNotification(String channel, String payload) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<String> listeningChannels() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public int backendPid() {
             return 1;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.TableRows;
@@ -176,7 +177,11 @@ final class TableCheckTest {
 
     private TableRows rows() {
         return new TableRows(
-                (TableDescriptor) node.follower().follow().find("public", "t", List.of()));
+                (TableDescriptor)
+                        node.follower()
+                                .follow()
+                                .schema(DatabaseDescriptor.FIRST_OID)
+                                .find("public", "t", List.of()));
     }
 
     private void put(TableRows.IndexEntry entry) {

@@ -88,6 +88,16 @@ public final class PureContext implements CallContext {
     }
 
     @Override
+    public void sendNotification(String channel, String payload) {
+        throw noSession();
+    }
+
+    @Override
+    public List<String> listeningChannels() {
+        throw noSession();
+    }
+
+    @Override
     public int backendPid() {
         throw noSession();
     }

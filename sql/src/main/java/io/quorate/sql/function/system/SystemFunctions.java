@@ -73,6 +73,14 @@ public final class SystemFunctions {
         registry.function("pg_cancel_backend", (c, a) -> c.cancelSession(intAt(a, 0)));
         registry.function(
                 "pg_terminate_backend", (c, a) -> c.endSession(intAt(a, 0), longAt(a, 1)));
+        registry.function(
+                "pg_notify",
+                (c, a) -> {
+                    c.sendNotification(
+                            a[0] == null ? "" : textAt(a, 0), a[1] == null ? "" : textAt(a, 1));
+                    return "";
+                });
+        registry.function("pg_listening_channels", (c, a) -> c.listeningChannels().iterator());
         registry.function("pg_is_in_recovery", (c, a) -> false);
         registry.function("pg_my_temp_schema", (c, a) -> 0L);
         registry.function("pg_client_encoding", (c, a) -> "UTF8");

@@ -54,8 +54,8 @@ public sealed interface SessionStatement extends Statement {
     /// @param payload empty unless written
     record Notify(Name channel, String payload, int position) implements SessionStatement {}
 
-    /// @param channel `*` for all
-    record Unlisten(Name channel, int position) implements SessionStatement {}
+    /// @param channel null for all
+    record Unlisten(@Nullable Name channel, int position) implements SessionStatement {}
 
     record Lock(
             List<TableExpression.TableReference> tables,
