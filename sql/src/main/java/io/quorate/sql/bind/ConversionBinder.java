@@ -11,6 +11,7 @@ import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Expression;
@@ -41,12 +42,15 @@ final class ConversionBinder {
         for (ColumnDescriptor column : after.columns()) {
             columns.add(value(column, before, using));
         }
+        // Existing rows are exempt from NOT VALID constraints.
+        List<CheckDescriptor> validated =
+                after.checks().stream().filter(CheckDescriptor::validated).toList();
         return new BoundConversion(
                 before,
                 after,
                 columns,
                 tableExpressions.generatedOf(after),
-                tableExpressions.checksOf(after));
+                tableExpressions.checksOf(after.withChecks(validated)));
     }
 
     private Expr value(

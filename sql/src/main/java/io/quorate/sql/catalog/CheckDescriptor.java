@@ -1,12 +1,22 @@
 package io.quorate.sql.catalog;
 
 /// A CHECK constraint: its expression as bound SQL over the table's column names.
-public record CheckDescriptor(long oid, String name, String expressionSql) {
+///
+/// @param validated false if rows older than the constraint may violate it (NOT VALID)
+public record CheckDescriptor(long oid, String name, String expressionSql, boolean validated) {
+    public CheckDescriptor(long oid, String name, String expressionSql) {
+        this(oid, name, expressionSql, true);
+    }
+
     public CheckDescriptor withName(String newName) {
-        return new CheckDescriptor(oid, newName, expressionSql);
+        return new CheckDescriptor(oid, newName, expressionSql, validated);
     }
 
     public CheckDescriptor withExpression(String newExpressionSql) {
-        return new CheckDescriptor(oid, name, newExpressionSql);
+        return new CheckDescriptor(oid, name, newExpressionSql, validated);
+    }
+
+    public CheckDescriptor withValidated(boolean isValidated) {
+        return new CheckDescriptor(oid, name, expressionSql, isValidated);
     }
 }

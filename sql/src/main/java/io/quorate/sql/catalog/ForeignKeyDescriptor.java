@@ -11,6 +11,7 @@ import java.util.List;
 /// @param referencedColumnIds one for each of `columnIds`
 /// @param full MATCH FULL: either all columns are NULL or none; otherwise one NULL refers to nothing
 /// @param onDeleteColumnIds those that ON DELETE SET NULL or SET DEFAULT sets; empty for all
+/// @param validated false if rows older than the constraint may violate it (NOT VALID)
 public record ForeignKeyDescriptor(
         long oid,
         String name,
@@ -22,7 +23,8 @@ public record ForeignKeyDescriptor(
         Action onUpdate,
         Action onDelete,
         List<Integer> onDeleteColumnIds,
-        Deferral deferral) {
+        Deferral deferral,
+        boolean validated) {
     public ForeignKeyDescriptor {
         columnIds = List.copyOf(columnIds);
         referencedColumnIds = List.copyOf(referencedColumnIds);
@@ -61,5 +63,9 @@ public record ForeignKeyDescriptor(
 
     public ForeignKeyDescriptor withName(String newName) {
         return RecordCopy.of(this).set(ForeignKeyDescriptor::name).to(newName).build();
+    }
+
+    public ForeignKeyDescriptor withValidated(boolean isValidated) {
+        return RecordCopy.of(this).set(ForeignKeyDescriptor::validated).to(isValidated).build();
     }
 }

@@ -32,7 +32,19 @@ public record IndexDescriptor(
         int predicateId,
         Deferral deferral,
         List<Integer> includedIds,
-        List<ColumnOrder> orders) {
+        List<ColumnOrder> orders,
+        State state) {
+    /// How far a concurrent build or drop has come. Adjacent states may be in use at the same time.
+    public enum State {
+        /// Writers remove entries and add none.
+        DELETE_ONLY,
+        /// Writers maintain it, while a backfill adds the entries of older rows.
+        WRITE_ONLY,
+        VALID,
+        /// Complete and maintained, but no longer read.
+        DROPPING
+    }
+
     public IndexDescriptor(
             long oid,
             int keyId,
@@ -66,7 +78,8 @@ public record IndexDescriptor(
                 predicateId,
                 Deferral.NOT_DEFERRABLE,
                 List.of(),
-                Collections.nCopies(columnIds.size(), ColumnOrder.ASCENDING));
+                Collections.nCopies(columnIds.size(), ColumnOrder.ASCENDING),
+                State.VALID);
     }
 
     public IndexDescriptor {
@@ -112,6 +125,30 @@ public record IndexDescriptor(
 
     public IndexDescriptor withOrders(List<ColumnOrder> newOrders) {
         return RecordCopy.of(this).set(IndexDescriptor::orders).to(newOrders).build();
+    }
+
+    public IndexDescriptor withState(State newState) {
+        return RecordCopy.of(this).set(IndexDescriptor::state).to(newState).build();
+    }
+
+    /// Serving a constraint of that name, and named after it.
+    public IndexDescriptor asConstraint(String newName, boolean isPrimary) {
+        return RecordCopy.of(withName(newName))
+                .set(IndexDescriptor::constraint)
+                .to(newName)
+                .set(IndexDescriptor::primary)
+                .to(isPrimary)
+                .build();
+    }
+
+    /// Whether queries and constraints may rely on it.
+    public boolean isValid() {
+        return state == State.VALID;
+    }
+
+    /// Whether rows may still lack their entries.
+    public boolean isBeingBuilt() {
+        return state == State.DELETE_ONLY || state == State.WRITE_ONLY;
     }
 
     /// What an index calls its columns, given their own names: where one comes again it gets a number.

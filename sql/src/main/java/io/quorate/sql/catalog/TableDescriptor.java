@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param oid `pg_class.oid` and the first number of its keys
 /// @param version grows with every committed change of the table, statistics and write blocks aside
+/// @param compatibleSince the oldest version whose writers may still commit
 /// @param columns in order of their position, hidden ones last, without dropped ones; they count as used for `nextColumnId`
 /// @param primary the index that holds the rows
-/// @param secondary further indexes, all of them complete
+/// @param secondary further indexes, also those being built or dropped
 /// @param foreignKeys what its rows refer to
-/// @param writesBlocked true while an index is built: statements that write wait for the next version
+/// @param blockedIn the schema version in which a running change blocked writes; 0 if they are allowed
 /// @param query of a materialised view; null for every other table
 /// @param partitioning how its rows are parted; null where they are not
 /// @param statistics what the planner knows of the rows; null if nothing
@@ -25,13 +26,14 @@ public record TableDescriptor(
         String schema,
         String name,
         int version,
+        int compatibleSince,
         List<ColumnDescriptor> columns,
         IndexDescriptor primary,
         List<IndexDescriptor> secondary,
         List<CheckDescriptor> checks,
         List<ForeignKeyDescriptor> foreignKeys,
         int nextColumnId,
-        boolean writesBlocked,
+        long blockedIn,
         @Nullable MaterializedQuery query,
         @Nullable Partitioning partitioning,
         @Nullable TableStatistics statistics,
@@ -45,6 +47,15 @@ public record TableDescriptor(
         foreignKeys = List.copyOf(foreignKeys);
         Check.that(
                 primary.primary() && primary.unique(), "the primary index is primary and unique");
+    }
+
+    public boolean writesBlocked() {
+        return blockedIn != 0;
+    }
+
+    /// Whether rows and index entries written with that version of the table are valid in this one.
+    public boolean acceptsWritesOf(int writerVersion) {
+        return compatibleSince <= writerVersion && writerVersion <= version;
     }
 
     /// Whether rows are ordered by a hidden row id for want of a primary key.
@@ -121,6 +132,13 @@ public record TableDescriptor(
         return all;
     }
 
+    /// The indexes that queries and constraints may rely on, the primary one first.
+    public List<IndexDescriptor> validIndexes() {
+        List<IndexDescriptor> valid = indexes();
+        valid.removeIf(index -> !index.isValid());
+        return valid;
+    }
+
     /// The index with that oid; null if it is none of this table's.
     public @Nullable IndexDescriptor index(long indexOid) {
         for (IndexDescriptor index : indexes()) {
@@ -175,14 +193,49 @@ public record TableDescriptor(
         return change().schema(newSchema).build();
     }
 
+    /// With `index` in place of the secondary index that has its oid.
+    public TableDescriptor withIndex(IndexDescriptor index) {
+        return withSecondary(
+                secondary.stream().map(each -> each.oid() == index.oid() ? index : each).toList());
+    }
+
+    /// Without a secondary index and the hidden columns that only it needs.
+    public TableDescriptor withoutIndex(long indexOid) {
+        return withSecondary(secondary.stream().filter(each -> each.oid() != indexOid).toList())
+                .withoutUnusedColumns();
+    }
+
+    /// As the successor of `previous` that accepts the same writers.
+    public TableDescriptor compatibleWith(TableDescriptor previous) {
+        return sameVersion()
+                .set(TableDescriptor::version)
+                .to(previous.version + 1)
+                .set(TableDescriptor::compatibleSince)
+                .to(previous.compatibleSince)
+                .build();
+    }
+
+    /// The same version, accepting no writers of older ones.
+    public TableDescriptor withoutOlderWriters() {
+        return sameVersion().set(TableDescriptor::compatibleSince).to(version).build();
+    }
+
     /// Keeps the version: rows written before a block are valid after it, unless a change commits.
+    public TableDescriptor withBlockedIn(long schemaVersion) {
+        return sameVersion().set(TableDescriptor::blockedIn).to(schemaVersion).build();
+    }
+
     public TableDescriptor withWritesBlocked(boolean blocked) {
-        return change().version(version).writesBlocked(blocked).build();
+        return withBlockedIn(blocked ? 1 : 0);
     }
 
     /// The same version of the table: nobody who writes to it need care.
     public TableDescriptor withStatistics(@Nullable TableStatistics newStatistics) {
-        return change().version(version).statistics(newStatistics).build();
+        return sameVersion().set(TableDescriptor::statistics).to(newStatistics).build();
+    }
+
+    private RecordCopy<TableDescriptor> sameVersion() {
+        return RecordCopy.of(this);
     }
 
     /// The same table, its rows and index entries under another number: a table yet to be filled.

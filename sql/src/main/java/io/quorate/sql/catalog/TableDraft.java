@@ -17,16 +17,19 @@ public final class TableDraft {
     public TableDraft(long oid, String schema, String name) {
         this(
                 new TableDescriptor(
-                        oid, schema, name, 0, List.of(), UNSET, List.of(), List.of(), List.of(), 0,
-                        false, null, null, null, 0));
+                        oid, schema, name, 0, 0, List.of(), UNSET, List.of(), List.of(), List.of(),
+                        0, 0, null, null, null, 0));
     }
 
     TableDraft(TableDescriptor previous) {
-        table = RecordCopy.of(previous).set(TableDescriptor::version).to(previous.version() + 1);
+        table = RecordCopy.of(previous);
+        version(previous.version() + 1);
     }
 
+    /// A version that accepts no writers of older ones.
     public TableDraft version(int number) {
         table.set(TableDescriptor::version).to(number);
+        table.set(TableDescriptor::compatibleSince).to(number);
         return this;
     }
 
@@ -68,11 +71,6 @@ public final class TableDraft {
     /// Unless set, above the highest number of a column.
     public TableDraft nextColumnId(int number) {
         table.set(TableDescriptor::nextColumnId).to(number);
-        return this;
-    }
-
-    public TableDraft writesBlocked(boolean blocked) {
-        table.set(TableDescriptor::writesBlocked).to(blocked);
         return this;
     }
 

@@ -10,7 +10,6 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
-import io.quorate.sql.ddl.backfill.TableRewrites;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -81,15 +80,10 @@ public final class DdlExecutor {
         materialized = new MaterializedViews(meta);
         types = new UserTypes(meta);
         partitions = new PartitionChanges(meta);
-        TableRewrites rewrites = new TableRewrites(meta);
-        indexes = new IndexChanges(meta, rewrites);
+        indexes = new IndexChanges(meta);
         tables =
                 new TableChanges(
-                        meta,
-                        rewrites,
-                        indexes,
-                        new RegionAdmin(manager.env(), regions, meta),
-                        grants);
+                        meta, indexes, new RegionAdmin(manager.env(), regions, meta), grants);
     }
 
     /// CREATE TABLE; null where IF NOT EXISTS found one, and for a partition.

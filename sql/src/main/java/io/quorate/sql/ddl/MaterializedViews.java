@@ -29,8 +29,7 @@ final class MaterializedViews {
 
     /// Writes the answer of a query into a table that nobody knows yet; returns the number of rows.
     long fill(TableDescriptor table, Execution rows, DdlSession session) {
-        return new Backfill(session)
-                .load(table, rows, session.hiddenColumns(table), session::nextHiddenRow);
+        return new Backfill(session).load(table, rows, session.hiddenColumns(table));
     }
 
     void refresh(RefreshMaterializedView statement, DdlSession session) {
@@ -100,7 +99,7 @@ final class MaterializedViews {
             boolean isOverColumns =
                     Arrays.stream(view.positionsOf(index))
                             .noneMatch(position -> view.columns().get(position).isHidden());
-            if (index.unique() && !index.isPartial() && isOverColumns) {
+            if (index.unique() && index.isValid() && !index.isPartial() && isOverColumns) {
                 return;
             }
         }

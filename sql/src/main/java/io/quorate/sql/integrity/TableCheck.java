@@ -2,6 +2,7 @@ package io.quorate.sql.integrity;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.Keys;
@@ -32,10 +33,12 @@ public final class TableCheck {
         CheckedRows rows = new CheckedRows(new TableRows(table), revalidation, format, schema);
         List<IndexCheck> indexes =
                 table.secondary().stream()
+                        .filter(index -> !index.isBeingBuilt())
                         .map(index -> new IndexCheck(rows, index, transaction))
                         .toList();
         List<ForeignKeyCheck> foreignKeys =
                 table.foreignKeys().stream()
+                        .filter(ForeignKeyDescriptor::validated)
                         .map(key -> new ForeignKeyCheck(rows, key, schema))
                         .toList();
         Lookups lookups = new Lookups(transaction);

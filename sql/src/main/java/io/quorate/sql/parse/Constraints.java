@@ -120,6 +120,20 @@ final class Constraints {
         return attributes().deferral;
     }
 
+    private Deferral keyDeferral(boolean primary) {
+        int position = tokens.position();
+        Attributes attributes = attributes();
+        if (attributes.notValid || attributes.noInherit) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            (primary ? "PRIMARY KEY" : "UNIQUE")
+                                    + " constraints cannot be marked "
+                                    + (attributes.notValid ? "NOT VALID" : "NO INHERIT"))
+                    .withPosition(position);
+        }
+        return attributes.deferral;
+    }
+
     private @Nullable Name name() {
         return tokens.accept("constraint") ? tokens.name() : null;
     }
@@ -184,7 +198,7 @@ final class Constraints {
                     List.of(),
                     null,
                     index,
-                    deferral(),
+                    keyDeferral(primary),
                     position);
         }
         boolean nullsNotDistinct = !primary && nullsNotDistinct();
@@ -222,7 +236,7 @@ final class Constraints {
                 storage,
                 tablespace,
                 null,
-                deferral(),
+                keyDeferral(primary),
                 position);
     }
 

@@ -4,11 +4,13 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -19,6 +21,7 @@ import io.quorate.sql.session.service.Services;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// ADMIN CHECK TABLE and REINDEX. A partition stands for the table that holds its rows.
 final class IntegrityStatements {
@@ -85,12 +88,22 @@ final class IntegrityStatements {
     private RowConversion revalidation(TableDescriptor table, Schema schema) {
         TableDescriptor plain =
                 table.withColumns(
-                        table.columns().stream().map(column -> column.withDomain(0)).toList(),
+                        table.columns().stream()
+                                .map(column ->
+                                        isNotValid(schema.domain(column.domain()))
+                                                ? column
+                                                : column.withDomain(0))
+                                .toList(),
                         table.nextColumnId());
         BindContext context = new BindContext(schema, session.searchPath(), session.format());
         return new RowConversion(
                 services.planner()
                         .conversion(services.binder().conversion(plain, table, Map.of(), context)));
+    }
+
+    /// Whether stored values may violate the domain.
+    private static boolean isNotValid(@Nullable DomainType domain) {
+        return domain != null && !domain.checks().stream().allMatch(CheckDescriptor::validated);
     }
 
     /// Returns the command tag. CLUSTER is refused: rows are always in primary key order.

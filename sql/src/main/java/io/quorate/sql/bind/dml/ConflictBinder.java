@@ -110,7 +110,7 @@ final class ConflictBinder {
     }
 
     private List<IndexDescriptor> uniqueIndexes() {
-        return table.indexes().stream()
+        return table.validIndexes().stream()
                 .filter(index -> index.isDistinct() && !index.columnIds().isEmpty())
                 .toList();
     }

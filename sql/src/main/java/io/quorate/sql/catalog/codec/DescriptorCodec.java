@@ -40,6 +40,10 @@ public final class DescriptorCodec {
     /// From this version on tables say how many replicas they have.
     private static final int REPLICAS_SINCE = 14;
 
+    /// From this version on indexes have states, constraints may be NOT VALID, and tables tell which
+    /// writers they accept.
+    private static final int ONLINE_SINCE = 14;
+
     /// From this version on index columns have an order; before, all were stored ascending.
     private static final int ORDERS_SINCE = 13;
 
@@ -111,12 +115,13 @@ public final class DescriptorCodec {
         out.putString(table.schema());
         out.putString(table.name());
         out.putVarInt(table.version());
+        out.putVarInt(table.compatibleSince());
         writeList(table.columns(), out, DescriptorCodec::writeColumn);
         writeIndex(table.primary(), out);
         writeList(table.secondary(), out, DescriptorCodec::writeIndex);
         writeList(table.checks(), out, DescriptorCodec::writeCheck);
         out.putVarInt(table.nextColumnId());
-        out.putBoolean(table.writesBlocked());
+        out.putVarLong(table.blockedIn());
         writeList(table.foreignKeys(), out, DescriptorCodec::writeForeignKey);
         MaterializedQuery query = table.query();
         out.putBoolean(query != null);
@@ -141,6 +146,7 @@ public final class DescriptorCodec {
         String schema = in.getString();
         String name = in.getString();
         int tableVersion = in.getVarInt();
+        int compatibleSince = version >= ONLINE_SINCE ? in.getVarInt() : tableVersion;
         List<ColumnDescriptor> columns = readList(in, each -> readColumn(each, version));
         IndexDescriptor primary = readIndex(in, version);
         List<IndexDescriptor> secondary = readList(in, each -> readIndex(each, version));
@@ -152,7 +158,7 @@ public final class DescriptorCodec {
         if (version < STORAGE_SINCE) {
             in.getVarInt();
         }
-        boolean writesBlocked = in.getBoolean();
+        long blockedIn = version >= ONLINE_SINCE ? in.getVarLong() : in.getBoolean() ? 1 : 0;
         List<ForeignKeyDescriptor> foreignKeys =
                 version >= FOREIGN_KEYS_SINCE
                         ? readList(in, each -> readForeignKey(each, version))
@@ -171,13 +177,14 @@ public final class DescriptorCodec {
                 schema,
                 name,
                 tableVersion,
+                compatibleSince,
                 columns,
                 primary,
                 secondary,
                 checks,
                 foreignKeys,
                 nextColumnId,
-                writesBlocked,
+                blockedIn,
                 query,
                 parts == null ? null : parts.mapKeys(key -> expression(key, version)),
                 statistics,
@@ -383,6 +390,13 @@ public final class DescriptorCodec {
         writeDeferral(index.deferral(), out);
         writeList(index.includedIds(), out, (id, to) -> to.putVarInt(id));
         index.orders().forEach(order -> out.putByte(order.options()));
+        out.putByte(
+                switch (index.state()) {
+                    case VALID -> 0;
+                    case DELETE_ONLY -> 1;
+                    case WRITE_ONLY -> 2;
+                    case DROPPING -> 3;
+                });
     }
 
     private static IndexDescriptor readIndex(ByteReader in, int version) {
@@ -407,7 +421,19 @@ public final class DescriptorCodec {
                 predicateId,
                 readDeferral(in, version),
                 version < INCLUDED_SINCE ? List.of() : readList(in, ByteReader::getVarInt),
-                readOrders(in, version, columnIds.size()));
+                readOrders(in, version, columnIds.size()),
+                readState(in, version));
+    }
+
+    private static IndexDescriptor.State readState(ByteReader in, int version) {
+        int code = version < ONLINE_SINCE ? 0 : in.getByte();
+        return switch (code) {
+            case 0 -> IndexDescriptor.State.VALID;
+            case 1 -> IndexDescriptor.State.DELETE_ONLY;
+            case 2 -> IndexDescriptor.State.WRITE_ONLY;
+            case 3 -> IndexDescriptor.State.DROPPING;
+            default -> throw new CorruptBytes("index state " + code);
+        };
     }
 
     private static List<ColumnOrder> readOrders(ByteReader in, int version, int count) {
@@ -425,11 +451,15 @@ public final class DescriptorCodec {
         out.putVarLong(check.oid());
         out.putString(check.name());
         out.putString(check.expressionSql());
+        out.putBoolean(check.validated());
     }
 
     static CheckDescriptor readCheck(ByteReader in, int version) {
         return new CheckDescriptor(
-                in.getVarLong(), in.getString(), expression(in.getString(), version));
+                in.getVarLong(),
+                in.getString(),
+                expression(in.getString(), version),
+                version < ONLINE_SINCE || in.getBoolean());
     }
 
     static String expression(String sql, int version) {
@@ -448,6 +478,7 @@ public final class DescriptorCodec {
         out.putString(key.onDelete().code());
         writeList(key.onDeleteColumnIds(), out, (id, to) -> to.putVarInt(id));
         writeDeferral(key.deferral(), out);
+        out.putBoolean(key.validated());
     }
 
     private static void writeDeferral(Deferral deferral, ByteWriter out) {
@@ -484,7 +515,8 @@ public final class DescriptorCodec {
                 readAction(in),
                 readAction(in),
                 readList(in, ByteReader::getVarInt),
-                readDeferral(in, version));
+                readDeferral(in, version),
+                version < ONLINE_SINCE || in.getBoolean());
     }
 
     private static ForeignKeyDescriptor.Action readAction(ByteReader in) {

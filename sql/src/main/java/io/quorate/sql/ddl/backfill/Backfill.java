@@ -38,6 +38,7 @@ public final class Backfill {
     private final Schema schema;
     private final SessionFormat format;
     private final List<String> searchPath;
+    private final IntSupplier hiddenRowNumbers;
 
     /// Reads with the session's transaction, which sees the rows of its own writing, too.
     public Backfill(DdlSession session) {
@@ -45,6 +46,7 @@ public final class Backfill {
         schema = changes.known();
         format = session.format();
         searchPath = session.searchPath();
+        hiddenRowNumbers = session::nextHiddenRow;
     }
 
     /// Enters every row of `table` into `index`.
@@ -76,7 +78,13 @@ public final class Backfill {
                 (target, entries, oldKey, oldRow) -> {
                     @Nullable Object[] row = conversion.apply(oldRow);
                     ByteSlice key =
-                            after.hasHiddenRowId() ? rows.movedKey(oldKey) : rows.rowKey(row);
+                            !after.hasHiddenRowId()
+                                    ? rows.rowKey(row)
+                                    : before.hasHiddenRowId()
+                                            ? rows.movedKey(oldKey)
+                                            : rows.newHiddenKey(
+                                                    target.transaction().start(),
+                                                    hiddenRowNumbers.getAsInt());
                     insert(target, entries, rows, key, row);
                 });
     }
@@ -84,13 +92,9 @@ public final class Backfill {
     /// Writes rows of the visible columns into a table without a primary key, with their index entries.
     ///
     /// @param hiddenColumns as in [#index]
-    /// @param hiddenRowNumbers unique in the transaction of the change
     /// @return how many
     public long load(
-            TableDescriptor table,
-            Execution source,
-            Consumer<@Nullable Object[]> hiddenColumns,
-            IntSupplier hiddenRowNumbers) {
+            TableDescriptor table, Execution source, Consumer<@Nullable Object[]> hiddenColumns) {
         TableRows rows = new TableRows(table);
         RowTarget target = target();
         SortedEntries entries = new SortedEntries(target);

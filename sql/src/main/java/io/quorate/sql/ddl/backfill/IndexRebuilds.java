@@ -39,7 +39,7 @@ public final class IndexRebuilds {
         session.changes().takeOver(List.of(found));
         TableDescriptor table = current(found, session);
         if (table.primary().name().equals(name)) {
-            new TableRewrites(meta).rewrite(table, table, Map.of(), session);
+            TableRewrites.rewrite(table, table, Map.of(), session);
         } else if (table.secondary().stream().anyMatch(index -> index.name().equals(name))) {
             rebuildSecondary(table, index -> index.name().equals(name), session);
         } else {

@@ -170,6 +170,11 @@ public final class SchemaTransaction {
         return temporary;
     }
 
+    /// An oid or storage number that nothing else ever has.
+    public long newId() {
+        return manager.newId();
+    }
+
     public Transaction transaction() {
         return transaction;
     }

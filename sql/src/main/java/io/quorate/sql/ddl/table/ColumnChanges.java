@@ -10,7 +10,9 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
@@ -76,10 +78,30 @@ final class ColumnChanges {
                         + " WHERE "
                         + Identifiers.quote(column.name())
                         + " IS NULL LIMIT 1";
-        if (session.firstRow(sql) != null) {
+        if (!isProvedNotNull(column, table) && session.firstRow(sql) != null) {
             throw RowConversion.hasNull(table, column);
         }
         replace(table, column, column.withNotNull(true), session);
+    }
+
+    /// A validated `CHECK (column IS NOT NULL)` spares the scan, during which writers would wait.
+    private static boolean isProvedNotNull(ColumnDescriptor column, TableDescriptor table) {
+        return table.checks().stream()
+                .filter(CheckDescriptor::validated)
+                .anyMatch(check ->
+                        excludesNull(Parser.parseExpression(check.expressionSql()), column));
+    }
+
+    private static boolean excludesNull(Expression condition, ColumnDescriptor column) {
+        return switch (condition) {
+            case Condition.And and ->
+                    and.operands().stream().anyMatch(each -> excludesNull(each, column));
+            case Condition.IsNull test ->
+                    test.negated()
+                            && test.operand() instanceof Expression.ColumnReference reference
+                            && reference.parts().equals(List.of(column.name()));
+            default -> false;
+        };
     }
 
     static void dropNotNull(String columnName, TableDescriptor found, DdlSession session) {

@@ -1,12 +1,12 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.RowConversion;
@@ -16,7 +16,7 @@ import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
 import java.util.List;
 
-/// ALTER TABLE … ADD, DROP and RENAME CONSTRAINT.
+/// ALTER TABLE … ADD, VALIDATE, DROP and RENAME CONSTRAINT.
 public final class ConstraintChanges {
     private final IndexChanges indexes;
 
@@ -29,11 +29,13 @@ public final class ConstraintChanges {
             TableBuilder builder,
             TableDescriptor table,
             DdlSession session) {
-        if (add.constraint() instanceof Constraint.Check check && check.notValid()) {
-            throw DdlErrors.unsupported("NOT VALID", check.position());
-        }
         if (add.constraint().name() != null) {
             refuseTaken(table, add.constraint().name().text());
+        }
+        if (add.constraint() instanceof Constraint.Key key && key.usingIndex() != null) {
+            indexes.adopt(
+                    key, IndexAdoption.find(key, key.usingIndex(), table, session), table, session);
+            return;
         }
         builder.constraint(add.constraint());
         for (TableBuilder.Key key : builder.keys()) {
@@ -41,29 +43,40 @@ public final class ConstraintChanges {
                     table, key.primary() ? "PRIMARY KEY" : "UNIQUE", key.columns());
             addKey(builder, key, table, session);
         }
-        addChecks(builder, table, session);
+        if (add.constraint() instanceof Constraint.Check check) {
+            addChecks(builder, !check.notValid(), table, session);
+        }
         if (add.constraint() instanceof Constraint.ForeignKey key) {
             addReference(key, builder, table, session);
         }
     }
 
-    /// Rows that are there must refer to something.
+    /// Existing rows must refer to something, unless the constraint is NOT VALID.
     static void addReference(
             Constraint.ForeignKey written,
             TableBuilder builder,
             TableDescriptor found,
             DdlSession session) {
-        if (written.notValid()) {
-            throw DdlErrors.unsupported("NOT VALID", written.position());
-        }
         SchemaTransaction changes = session.changes();
         TableDescriptor target = ForeignKeys.referenced(written, found, changes.known(), session);
+        if (written.notValid() && found.partitioning() != null) {
+            throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "cannot add NOT VALID foreign key on partitioned table \""
+                                    + found.name()
+                                    + "\" referencing relation \""
+                                    + target.name()
+                                    + "\"")
+                    .withDetail("This feature is not yet supported on partitioned tables.");
+        }
         changes.takeOver(List.of(found, target));
         TableDescriptor table = TableChanges.current(changes, found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.open())) {
-            ForeignKeys.validate(key, table, TableChanges.current(changes, target), session);
-            keys.add(key);
+            if (!written.notValid()) {
+                ForeignKeys.validate(key, table, TableChanges.current(changes, target), session);
+            }
+            keys.add(key.withValidated(!written.notValid()));
         }
         changes.put(table.withForeignKeys(keys));
     }
@@ -77,8 +90,9 @@ public final class ConstraintChanges {
         }
     }
 
-    /// Rows that are there must fulfil a new CHECK.
-    void addChecks(TableBuilder builder, TableDescriptor found, DdlSession session) {
+    /// @param validates whether existing rows must fulfil the new checks
+    void addChecks(
+            TableBuilder builder, boolean validates, TableDescriptor found, DdlSession session) {
         if (!builder.hasChecks()) {
             return;
         }
@@ -88,10 +102,52 @@ public final class ConstraintChanges {
 
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         for (CheckDescriptor check : builder.buildChecks(table)) {
-            validate(check, table, session);
-            checks.add(check);
+            if (validates) {
+                validate(check, table, session);
+            }
+            checks.add(check.withValidated(validates));
         }
         changes.put(table.withChecks(checks));
+    }
+
+    /// VALIDATE CONSTRAINT. Writers have obeyed the constraint since it was added, so they go on
+    /// while one snapshot is checked.
+    static void validate(String name, TableDescriptor found, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(found));
+        TableDescriptor table = TableChanges.current(changes, found);
+        String shown = "constraint \"" + name + "\" of relation \"" + table.name() + "\"";
+        if (!table.hasConstraint(name)) {
+            throw new QuorateException(ErrorCode.UNDEFINED_OBJECT, shown + " does not exist");
+        }
+        if (table.indexes().stream().anyMatch(index -> name.equals(index.constraint()))) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    shown + " is not a foreign key or check constraint");
+        }
+        List<CheckDescriptor> checks = new ArrayList<>(table.checks());
+        checks.replaceAll(check -> {
+            if (check.validated() || !check.name().equals(name)) {
+                return check;
+            }
+            validate(check, table, session);
+            return check.withValidated(true);
+        });
+        List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
+        keys.replaceAll(key -> {
+            if (key.validated() || !key.name().equals(name)) {
+                return key;
+            }
+            TableDescriptor referenced =
+                    Check.present(
+                            changes.known().table(key.referencedTable()),
+                            "a referenced table exists");
+            ForeignKeys.validate(key, table, referenced, session);
+            return key.withValidated(true);
+        });
+        if (!checks.equals(table.checks()) || !keys.equals(table.foreignKeys())) {
+            changes.put(table.withChecks(checks).withForeignKeys(keys).compatibleWith(table));
+        }
     }
 
     private static void validate(CheckDescriptor check, TableDescriptor table, DdlSession session) {
@@ -130,13 +186,14 @@ public final class ConstraintChanges {
         }
         dependents.judge(
                 "constraint " + name + " on table " + session.shown(found), drop.cascade());
-        if (name.equals(found.primary().constraint())) {
-            throw DdlErrors.unsupported("dropping a primary key", drop.position());
-        }
         List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
         changed.add(found);
         changes.takeOver(changed);
         dependents.drop(changes);
+        if (name.equals(found.primary().constraint())) {
+            IndexChanges.dropPrimaryKey(TableChanges.current(changes, found), session);
+            return;
+        }
         TableDescriptor table = TableChanges.current(changes, found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         keys.removeIf(key -> key.name().equals(name));
@@ -209,7 +266,7 @@ public final class ConstraintChanges {
         return renamed.withSecondary(secondary);
     }
 
-    private static void refuseTaken(TableDescriptor table, String name) {
+    static void refuseTaken(TableDescriptor table, String name) {
         if (table.hasConstraint(name)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT,

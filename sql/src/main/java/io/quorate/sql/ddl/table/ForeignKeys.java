@@ -119,7 +119,8 @@ final class ForeignKeys {
                         action(written.onUpdate().kind()),
                         action(written.onDelete().kind()),
                         settable(written, table, columnIds),
-                        TableBuilder.deferral(written.deferral()));
+                        TableBuilder.deferral(written.deferral()),
+                        true);
         refuseWritesToGenerated(key, table);
         checkTypes(key, table, referenced);
         return key;
@@ -189,7 +190,7 @@ final class ForeignKeys {
                     "foreign key referenced-columns list must not contain duplicates");
         }
         IndexDescriptor deferrable = null;
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : table.validIndexes()) {
             if (index.isDistinct()
                     && !index.isPartial()
                     && index.columnIds().size() == columnIds.size()

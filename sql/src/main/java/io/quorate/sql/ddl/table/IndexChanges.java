@@ -12,6 +12,7 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.SortItem;
@@ -30,10 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// lies under a number of its own.
 public final class IndexChanges {
     private final ClusterMeta meta;
-    private final TableRewrites rewrites;
 
-    public IndexChanges(ClusterMeta meta, TableRewrites rewrites) {
-        this.rewrites = rewrites;
+    public IndexChanges(ClusterMeta meta) {
         this.meta = meta;
     }
 
@@ -201,24 +200,83 @@ public final class IndexChanges {
     /// them in the other indexes.
     void addPrimaryKey(
             TableBuilder builder, TableBuilder.Key key, TableDescriptor found, DdlSession session) {
-        if (!found.hasHiddenRowId()) {
-            throw new QuorateException(
-                            ErrorCode.INVALID_TABLE_DEFINITION,
-                            "multiple primary keys for table \""
-                                    + found.name()
-                                    + "\" are not allowed")
-                    .withPosition(key.position());
-        }
+        refuseSecondPrimaryKey(found, key.position());
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(found));
         TableDescriptor before = current(changes, found);
-        List<ColumnDescriptor> columns = new ArrayList<>(before.columns());
+        IndexDescriptor primary = builder.index(key, 1, before.visibleColumns());
+        TableRewrites.rewrite(before, keyedBy(primary, before), Map.of(), session);
+    }
+
+    private static void refuseSecondPrimaryKey(TableDescriptor table, int position) {
+        if (!table.hasHiddenRowId()) {
+            throw new QuorateException(
+                            ErrorCode.INVALID_TABLE_DEFINITION,
+                            "multiple primary keys for table \""
+                                    + table.name()
+                                    + "\" are not allowed")
+                    .withPosition(position);
+        }
+    }
+
+    private static TableDescriptor keyedBy(IndexDescriptor primary, TableDescriptor table) {
+        List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
         columns.replaceAll(column ->
-                key.columns().contains(column.name()) ? column.withNotNull(true) : column);
-        TableDescriptor after =
-                before.withColumns(columns, before.nextColumnId())
-                        .withPrimary(builder.index(key, 1, columns));
-        rewrites.rewrite(before, after, Map.of(), session);
+                primary.columnIds().contains(column.id()) ? column.withNotNull(true) : column);
+        return table.withColumns(columns, table.nextColumnId()).withPrimary(primary);
+    }
+
+    /// The rows of a table that is taken over move under hidden row ids. Its columns stay NOT NULL.
+    static void dropPrimaryKey(TableDescriptor table, DdlSession session) {
+        TableRewrites.rewrite(
+                table, table.withPrimary(TableBuilder.hiddenPrimary(1)), Map.of(), session);
+    }
+
+    /// ADD … USING INDEX. The index keeps its oid, and so the foreign keys that refer by it. A primary
+    /// key holds the rows, so the table is rewritten for it.
+    void adopt(
+            Constraint.Key key,
+            IndexDescriptor existing,
+            TableDescriptor found,
+            DdlSession session) {
+        TableBuilder.refuseDeferredPrimary(key);
+        SchemaTransaction changes = session.changes();
+        String name = key.name() == null ? existing.name() : key.name().text();
+        if (!name.equals(existing.name())) {
+            session.notice(
+                    "00000",
+                    "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \""
+                            + existing.name()
+                            + "\" to \""
+                            + name
+                            + "\"");
+            if (isTaken(changes, found, name)) {
+                throw new QuorateException(
+                        ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
+            }
+        }
+        ConstraintChanges.refuseTaken(found, name);
+        if (key.primary()) {
+            refuseSecondPrimaryKey(found, key.position());
+        }
+        changes.takeOver(List.of(found));
+        TableDescriptor table = current(changes, found);
+        IndexDescriptor index =
+                existing.asConstraint(name, key.primary())
+                        .withDeferral(TableBuilder.deferral(key.deferral()));
+        if (key.primary()) {
+            TableRewrites.rewrite(
+                    table, keyedBy(index, table.withoutIndex(index.oid())), Map.of(), session);
+        } else if (index.unique()) {
+            changes.put(table.withIndex(index));
+        } else {
+            // A deferrable constraint needs entries that allow duplicates.
+            add(
+                    changes,
+                    table.withoutIndex(index.oid()),
+                    index.withStorage(meta.allocateIds(1), 1),
+                    session);
+        }
     }
 
     private void add(

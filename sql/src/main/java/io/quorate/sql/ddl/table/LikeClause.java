@@ -77,7 +77,7 @@ public final class LikeClause {
             }
         }
         if (includes("INDEXES")) {
-            for (IndexDescriptor index : table.indexes()) {
+            for (IndexDescriptor index : table.validIndexes()) {
                 if (!index.columnIds().isEmpty()) {
                     copyIndex(table, index, builder);
                 }

@@ -376,7 +376,7 @@ public final class TableBuilder {
         return names.stream().map(name -> columnOf(name, of, position).id()).toList();
     }
 
-    private IndexDescriptor hiddenPrimary(int keyId) {
+    static IndexDescriptor hiddenPrimary(int keyId) {
         return new IndexDescriptor(0, keyId, "", true, true, List.of(), null);
     }
 
@@ -464,14 +464,15 @@ public final class TableBuilder {
 
     private void key(Constraint.Key key, List<String> keyColumns) {
         if (key.usingIndex() != null) {
-            throw DdlErrors.unsupported("USING INDEX", key.position());
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot use an existing index in CREATE TABLE")
+                    .withPosition(key.position());
         }
         if (key.nullsNotDistinct()) {
             throw DdlErrors.unsupported("NULLS NOT DISTINCT", key.position());
         }
-        if (key.primary() && key.deferral() == Constraint.Deferral.INITIALLY_DEFERRED) {
-            throw DdlErrors.unsupported("INITIALLY DEFERRED of a primary key", key.position());
-        }
+        refuseDeferredPrimary(key);
         StorageHints.accept(key.storage(), key.tablespace(), session);
         keys.add(
                 new Key(
@@ -481,6 +482,12 @@ public final class TableBuilder {
                         key.include().stream().map(Name::text).toList(),
                         deferral(key.deferral()),
                         key.position()));
+    }
+
+    static void refuseDeferredPrimary(Constraint.Key key) {
+        if (key.primary() && key.deferral() == Constraint.Deferral.INITIALLY_DEFERRED) {
+            throw DdlErrors.unsupported("INITIALLY DEFERRED of a primary key", key.position());
+        }
     }
 
     /// With a sequence of its own.

@@ -44,19 +44,11 @@ public final class TableChanges {
     private final Grants grants;
     private final ConstraintChanges constraints;
     private final RegionAdmin regions;
-    private final TableRewrites rewrites;
-    private final TypeChanges types;
 
     public TableChanges(
-            ClusterMeta meta,
-            TableRewrites rewrites,
-            IndexChanges indexes,
-            RegionAdmin regions,
-            Grants grants) {
+            ClusterMeta meta, IndexChanges indexes, RegionAdmin regions, Grants grants) {
         this.grants = grants;
         this.meta = meta;
-        this.rewrites = rewrites;
-        this.types = new TypeChanges(rewrites);
         this.constraints = new ConstraintChanges(indexes);
         this.regions = regions;
     }
@@ -151,7 +143,7 @@ public final class TableChanges {
             case AlterAction.OwnerTo change ->
                     grants.changeOwner(table.oid(), change.owner(), session);
             case AlterAction.AlterType _ ->
-                    types.apply(
+                    TypeChanges.apply(
                             step.stream().map(AlterAction.AlterType.class::cast).toList(),
                             table,
                             session);
@@ -162,8 +154,9 @@ public final class TableChanges {
                             add, builder(session.changes(), table, session), table, session);
             case AlterAction.SetIdentity set -> IdentityChanges.set(set, table, session);
             case AlterAction.DropIdentity drop -> IdentityChanges.drop(drop, table, session);
-            case AlterAction.ValidateConstraint _,
-                    AlterAction.AttachPartition _,
+            case AlterAction.ValidateConstraint validate ->
+                    ConstraintChanges.validate(validate.name().text(), table, session);
+            case AlterAction.AttachPartition _,
                     AlterAction.DetachPartition _,
                     AlterAction.AttachIndex _,
                     AlterAction.Unsupported _ ->
@@ -212,7 +205,7 @@ public final class TableChanges {
         columns.set(table.visibleColumns().size(), column);
         TableDescriptor changed = table.withColumns(columns, builder.nextColumnId());
         fill(column, table, changed, session);
-        constraints.addChecks(builder, changed, session);
+        constraints.addChecks(builder, true, changed, session);
         for (TableBuilder.Key key : builder.keys()) {
             constraints.addKey(builder, key, current(changes, found), session);
         }
@@ -221,7 +214,7 @@ public final class TableChanges {
 
     /// Gives the rows that are there their value of a new column: noted once where it is the same for all,
     /// otherwise written into each.
-    private void fill(
+    private static void fill(
             ColumnDescriptor column,
             TableDescriptor before,
             TableDescriptor after,
@@ -234,7 +227,7 @@ public final class TableChanges {
             return;
         }
         if (column.isGenerated() || column.domain() != 0 || session.isVolatile(column)) {
-            rewrites.rewrite(before, after, Map.of(), session);
+            TableRewrites.rewrite(before, after, Map.of(), session);
             return;
         }
         int position = after.positionOf(column.id());
@@ -304,13 +297,11 @@ public final class TableChanges {
         changed.add(found);
         changes.takeOver(changed);
         dependents.drop(changes);
-        TableDescriptor table = current(changes, found);
-        ColumnDescriptor column = IndexChanges.columnOf(table, name);
-        if (table.primary().isAbout(column.id())) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "dropping column \"" + name + "\" of the primary key is not supported yet");
+        ColumnDescriptor column = IndexChanges.columnOf(current(changes, found), name);
+        if (current(changes, found).primary().isAbout(column.id())) {
+            IndexChanges.dropPrimaryKey(current(changes, found), session);
         }
+        TableDescriptor table = current(changes, found);
         List<CheckDescriptor> checks = new ArrayList<>();
         for (CheckDescriptor check : table.checks()) {
             if (!StoredExpressions.namesColumn(check.expressionSql(), name)

@@ -32,13 +32,9 @@ import java.util.Objects;
 /// ALTER TABLE … ALTER COLUMN … TYPE, all of one statement at once: their expressions see the row as it
 /// was. What stands on the columns (indexes, CHECKs, foreign keys) is judged anew by the new types.
 final class TypeChanges {
-    private final TableRewrites rewrites;
+    private TypeChanges() {}
 
-    TypeChanges(TableRewrites rewrites) {
-        this.rewrites = rewrites;
-    }
-
-    void apply(List<AlterType> actions, TableDescriptor found, DdlSession session) {
+    static void apply(List<AlterType> actions, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
         for (AlterType action : actions) {
             refuse(action, columnOf(found, action), found, session);
@@ -76,7 +72,7 @@ final class TypeChanges {
             changes.put(after);
             return;
         }
-        rewrites.rewrite(before, after, using, session);
+        TableRewrites.rewrite(before, after, using, session);
         validateReferences(actions, after, session);
     }
 
@@ -266,12 +262,15 @@ final class TypeChanges {
         actions.forEach(action -> changed.add(columnOf(after, action).id()));
         for (ForeignKeyDescriptor key : after.foreignKeys()) {
             TableDescriptor referenced = schema.table(key.referencedTable());
-            if (referenced != null && key.columnIds().stream().anyMatch(changed::contains)) {
+            if (referenced != null
+                    && key.validated()
+                    && key.columnIds().stream().anyMatch(changed::contains)) {
                 ForeignKeys.validate(key, after, referenced, session);
             }
         }
         for (Schema.Reference reference : schema.referencesTo(after)) {
-            if (reference.key().referencedColumnIds().stream().anyMatch(changed::contains)) {
+            if (reference.key().validated()
+                    && reference.key().referencedColumnIds().stream().anyMatch(changed::contains)) {
                 ForeignKeys.validate(reference.key(), reference.table(), after, session);
             }
         }

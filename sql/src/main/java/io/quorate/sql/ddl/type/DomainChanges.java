@@ -59,12 +59,8 @@ public final class DomainChanges {
                     case DomainAction.AddConstraint add ->
                             withConstraint(domain, add.constraint(), session);
                     case DomainAction.DropConstraint drop -> without(domain, drop, session);
-                    case DomainAction.ValidateConstraint validate -> {
-                        if (!hasCheck(domain, validate.name())) {
-                            throw missing(domain, validate.name());
-                        }
-                        yield domain;
-                    }
+                    case DomainAction.ValidateConstraint validate ->
+                            validated(domain, validate.name(), session);
                 });
     }
 
@@ -144,6 +140,35 @@ public final class DomainChanges {
                             + "\" already exists");
         }
         String sql = session.definitions().domainCheck(check.condition(), domain.type());
+        if (!check.notValid()) {
+            validate(sql, domain, session);
+        }
+        List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
+        checks.add(
+                new CheckDescriptor(
+                        meta.allocateIds(1),
+                        UserTypes.checkName(check.name(), domain.name(), checks),
+                        sql,
+                        !check.notValid()));
+        return domain.withChecks(checks);
+    }
+
+    private static DomainType validated(DomainType domain, Name name, DdlSession session) {
+        if (!hasCheck(domain, name)) {
+            throw missing(domain, name);
+        }
+        List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
+        checks.replaceAll(check -> {
+            if (check.validated() || !check.name().equals(name.text())) {
+                return check;
+            }
+            validate(check.expressionSql(), domain, session);
+            return check.withValidated(true);
+        });
+        return domain.withChecks(checks);
+    }
+
+    private static void validate(String sql, DomainType domain, DdlSession session) {
         refuse(
                 domain,
                 column ->
@@ -153,13 +178,6 @@ public final class DomainChanges {
                 ErrorCode.CHECK_VIOLATION,
                 "contains values that violate the new constraint",
                 session);
-        List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
-        checks.add(
-                new CheckDescriptor(
-                        meta.allocateIds(1),
-                        UserTypes.checkName(check.name(), domain.name(), checks),
-                        sql));
-        return domain.withChecks(checks);
     }
 
     private static DomainType without(

@@ -19,6 +19,7 @@ import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -160,7 +161,7 @@ final class RowWriter {
             transaction.insert(key, value, duplicate(table.primary(), row));
         }
         for (IndexDescriptor index : table.secondary()) {
-            if (!rows.isIn(index, row)) {
+            if (!takes(index, row)) {
                 continue;
             }
             IndexEntry entry = rows.entry(index, row, key);
@@ -177,7 +178,7 @@ final class RowWriter {
         compute(row, true);
         for (IndexDescriptor index : table.secondary()) {
             if (rows.isIn(index, row)) {
-                transaction.delete(rows.entry(index, row, key).key());
+                removeEntry(index, rows.entry(index, row, key), key);
             }
         }
         transaction.delete(key);
@@ -195,10 +196,10 @@ final class RowWriter {
             if (!rows.isIn(index, oldRow)) {
                 continue;
             }
-            ByteSlice oldEntry = rows.entry(index, oldRow, oldKey).key();
+            IndexEntry oldEntry = rows.entry(index, oldRow, oldKey);
             if (!rows.isIn(index, newRow)
-                    || !oldEntry.equals(rows.entry(index, newRow, newKey).key())) {
-                transaction.delete(oldEntry);
+                    || isReplaced(index, oldEntry, rows.entry(index, newRow, newKey))) {
+                removeEntry(index, oldEntry, oldKey);
             }
         }
         if (!oldKey.equals(newKey)) {
@@ -222,19 +223,43 @@ final class RowWriter {
             transaction.insert(newKey, newValue, duplicate(table.primary(), newRow));
         }
         for (IndexDescriptor index : table.secondary()) {
-            if (!rows.isIn(index, newRow)) {
+            if (!takes(index, newRow)) {
                 continue;
             }
             IndexEntry newEntry = rows.entry(index, newRow, newKey);
             IndexEntry oldEntry =
                     rows.isIn(index, oldRow) ? rows.entry(index, oldRow, oldKey) : null;
-            if (oldEntry == null || !oldEntry.key().equals(newEntry.key())) {
+            if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
                 writeEntry(index, newEntry, newRow);
             } else if (!oldEntry.value().equals(newEntry.value())) {
                 transaction.put(newEntry.key(), newEntry.value());
             }
         }
         pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
+    }
+
+    private boolean takes(IndexDescriptor index, @Nullable Object[] row) {
+        return index.state() != IndexDescriptor.State.DELETE_ONLY && rows.isIn(index, row);
+    }
+
+    /// Whether an update removes the old entry and adds the new one, rather than overwriting or keeping it.
+    private static boolean isReplaced(IndexDescriptor index, IndexEntry old, IndexEntry next) {
+        return !old.key().equals(next.key())
+                || (index.isBeingBuilt() && !old.value().equals(next.value()));
+    }
+
+    /// In an index that is being built the entry is locked first, so that the backfill, not this
+    /// transaction, loses a conflict over it. It is deleted even if absent, which stops a backfill
+    /// that has read the old row. A unique key may belong to another row, which keeps it.
+    private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
+        if (index.isBeingBuilt()) {
+            ByteSlice stored =
+                    transaction.lock(List.of(entry.key()), WaitPolicy.WAIT).getFirst().value();
+            if (stored != null && !rows.rowKeyOf(index, entry.key(), stored).equals(rowKey)) {
+                return;
+            }
+        }
+        transaction.delete(entry.key());
     }
 
     private void writeEntry(IndexDescriptor index, IndexEntry entry, @Nullable Object[] row) {

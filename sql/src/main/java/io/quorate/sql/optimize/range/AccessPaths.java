@@ -62,10 +62,10 @@ public final class AccessPaths {
             int firstSlot,
             Predicate<Expr> isGiven) {
         AccessPaths finder = new AccessPaths(table, hidden, firstSlot, isGiven);
-        List<AccessPath> paths = finder.scans(table.indexes(), conjuncts);
+        List<AccessPath> paths = finder.scans(table.validIndexes(), conjuncts);
         for (Expr conjunct : conjuncts) {
             AccessPath union =
-                    conjunct instanceof Expr.Or or && table.indexes().size() > 1
+                    conjunct instanceof Expr.Or or && table.validIndexes().size() > 1
                             ? finder.union(or, conjuncts)
                             : null;
             if (union != null) {
@@ -79,7 +79,7 @@ public final class AccessPaths {
     static @Nullable AccessPath byKey(
             TableDescriptor table, List<Assignment> hidden, List<Expr> conjuncts) {
         AccessPaths finder = new AccessPaths(table, hidden, 0, Exprs::isRowless);
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : table.validIndexes()) {
             AccessPath path = index.unique() ? finder.scan(index, conjuncts) : null;
             if (path != null && path.isPoint() && path.seeks() == 1) {
                 return path;
@@ -133,7 +133,7 @@ public final class AccessPaths {
     private List<IndexDescriptor> indexesFor(Expr predicate) {
         BitSet slots = Exprs.slots(predicate);
         List<IndexDescriptor> indexes = new ArrayList<>();
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : table.validIndexes()) {
             for (KeyColumn column : columnsOf(index)) {
                 if (!(column.expr() instanceof Expr.ColumnRef plain) || slots.get(plain.slot())) {
                     indexes.add(index);

@@ -29,7 +29,7 @@ final class CatalogTable extends RelOptAbstractTable {
         if (!(relation instanceof TableDescriptor table)) {
             return List.of();
         }
-        return table.indexes().stream()
+        return table.validIndexes().stream()
                 .filter(index ->
                         index.unique() && !index.isPartial() && !index.columnIds().isEmpty())
                 .map(index -> ImmutableBitSet.of(table.positionsOf(index)))

@@ -37,7 +37,7 @@ public record AnalyzedColumn(
 
     /// Whether no two rows have the same values in these columns.
     static boolean areUnique(TableDescriptor table, Collection<Integer> columnIds) {
-        for (IndexDescriptor index : table.indexes()) {
+        for (IndexDescriptor index : table.validIndexes()) {
             if (index.unique()
                     && !index.isPartial()
                     && !index.columnIds().isEmpty()

@@ -112,13 +112,17 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
         if (check != null) {
             return "CHECK ("
                     + expression(check.part().expressionSql(), check.table(), pretty)
-                    + ")";
+                    + ")"
+                    + validity(check.part().validated());
         }
         for (TypeDescriptor type : names.schema().types()) {
             if (type instanceof TypeDescriptor.DomainType domain) {
                 for (CheckDescriptor each : domain.checks()) {
                     if (each.oid() == oid) {
-                        return "CHECK (" + expression(each.expressionSql(), null, pretty) + ")";
+                        return "CHECK ("
+                                + expression(each.expressionSql(), null, pretty)
+                                + ")"
+                                + validity(each.validated());
                     }
                 }
             }
@@ -164,7 +168,11 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                     .append(columnList(columns(table, key.onDeleteColumnIds())))
                     .append(')');
         }
-        return sql.append(key.deferral().sql()).toString();
+        return sql.append(key.deferral().sql()).append(validity(key.validated())).toString();
+    }
+
+    private static String validity(boolean validated) {
+        return validated ? "" : " NOT VALID";
     }
 
     private static List<ColumnDescriptor> columns(TableDescriptor table, List<Integer> ids) {

@@ -61,8 +61,8 @@ public final class IndexFamily {
                         .set("indisunique", index.isDistinct())
                         .set("indisprimary", index.primary())
                         .set("indimmediate", !index.deferral().isDeferrable())
-                        .set("indisvalid", true)
-                        .set("indisready", true)
+                        .set("indisvalid", index.isValid())
+                        .set("indisready", index.state() != IndexDescriptor.State.DELETE_ONLY)
                         .set("indislive", true)
                         .set(
                                 "indkey",
@@ -167,6 +167,7 @@ public final class IndexFamily {
                                     check.name(),
                                     "c")
                             .set("contypid", domain.oid())
+                            .set("convalidated", check.validated())
                             .set("conbin", check.expressionSql());
                 }
             }
@@ -186,6 +187,7 @@ public final class IndexFamily {
             for (CheckDescriptor check : table.checks()) {
                 constraint(schema, rows, table, check.oid(), check.name(), "c")
                         .set("conkey", numbers(mentioned(table, check)))
+                        .set("convalidated", check.validated())
                         .set("conbin", check.expressionSql());
             }
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
@@ -198,6 +200,7 @@ public final class IndexFamily {
             Schema schema, RowSet rows, TableDescriptor table, ForeignKeyDescriptor key) {
         RowSet.Row row =
                 constraint(schema, rows, table, key.oid(), key.name(), "f")
+                        .set("convalidated", key.validated())
                         .set("conindid", key.referencedIndex())
                         .set("confrelid", key.referencedTable())
                         .set("confupdtype", key.onUpdate().code())

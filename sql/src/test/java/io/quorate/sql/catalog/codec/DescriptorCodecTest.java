@@ -44,8 +44,8 @@ final class DescriptorCodecTest {
                                 new CheckDescriptor(
                                         20_002, "t_a_check", UnboundText.mark("(a > 0)"))))
                 .foreignKeys(foreignKeys)
-                .writesBlocked(true)
-                .build();
+                .build()
+                .withBlockedIn(1);
     }
 
     @Test
@@ -62,9 +62,25 @@ final class DescriptorCodecTest {
                         Action.CASCADE,
                         Action.SET_DEFAULT,
                         List.of(1),
-                        Deferral.INITIALLY_DEFERRED);
+                        Deferral.INITIALLY_DEFERRED,
+                        false);
         TableDescriptor table = table(List.of(key));
         assertThat(DescriptorCodec.readTable(DescriptorCodec.write(table))).isEqualTo(table);
+    }
+
+    @Test
+    void theStatesOfOnlineChangesAreReadAsWritten() {
+        TableDescriptor before = table(List.of());
+        for (IndexDescriptor.State state : IndexDescriptor.State.values()) {
+            IndexDescriptor index =
+                    new IndexDescriptor(20_004, 2, "i", false, false, List.of(1), null);
+            TableDescriptor table =
+                    before.withSecondary(List.of(index.withState(state)))
+                            .withChecks(List.of(before.checks().getFirst().withValidated(false)))
+                            .compatibleWith(before)
+                            .withBlockedIn(300);
+            assertThat(DescriptorCodec.readTable(DescriptorCodec.write(table))).isEqualTo(table);
+        }
     }
 
     @Test
