@@ -16,6 +16,7 @@ import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.UnboundText;
@@ -62,6 +63,14 @@ public final class DefinitionBinder {
     /// defaults, checks and views become casts from text instead of the time of the upgrade.
     public DefinitionBinder keepingRelativeTimes() {
         return new DefinitionBinder(functions, context, true);
+    }
+
+    /// The same binder against another schema.
+    public DefinitionBinder against(Schema schema) {
+        return new DefinitionBinder(
+                functions,
+                new BindContext(schema, context.searchPath(), context.format()),
+                keepsRelativeTimes);
     }
 
     /// The default of a column or domain. Its constants do not take the type's modifier, which a later ALTER

@@ -3,12 +3,16 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
@@ -184,8 +188,13 @@ public final class ConstraintChanges {
                 dependents = Dependents.ofIndex(found, index, changes.known(), session);
             }
         }
-        dependents.judge(
-                "constraint " + name + " on table " + session.shown(found), drop.cascade());
+        String described = "constraint " + name + " on table " + session.shown(found);
+        if (name.equals(found.primary().constraint())) {
+            for (Derived view : groupingByKeyOf(found, session)) {
+                dependents.add(view, described);
+            }
+        }
+        dependents.judge(described, drop.cascade());
         List<TableDescriptor> changed = new ArrayList<>(dependents.tables());
         changed.add(found);
         changes.takeOver(changed);
@@ -202,6 +211,31 @@ public final class ConstraintChanges {
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.removeIf(index -> name.equals(index.constraint()));
         changes.put(table.withSecondary(secondary).withChecks(checks).withForeignKeys(keys));
+    }
+
+    /// The views that group by the primary key and select columns that it determines.
+    private static List<Derived> groupingByKeyOf(TableDescriptor table, DdlSession session) {
+        Schema schema = session.changes().known();
+        TableDescriptor keyless = table.withPrimary(TableBuilder.hiddenPrimary(1));
+        DefinitionBinder binder =
+                session.definitions()
+                        .against(
+                                schema.catalog()
+                                        .schemaWith(
+                                                schema.databaseOid(),
+                                                schema.objects().with(keyless)));
+        List<Derived> found = new ArrayList<>();
+        for (Derived view : ViewDependencies.readersOf(table.oid(), 0, schema)) {
+            try {
+                binder.query(view.query());
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.GROUPING_ERROR) {
+                    throw error;
+                }
+                found.add(view);
+            }
+        }
+        return found;
     }
 
     /// ALTER CONSTRAINT, which only foreign keys have.
