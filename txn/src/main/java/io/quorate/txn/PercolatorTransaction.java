@@ -80,7 +80,14 @@ final class PercolatorTransaction implements Transaction {
     /// Keys to be locked at commit, in OPTIMISTIC mode, with the timestamp they were read at.
     private final KeyNumbers noted = new KeyNumbers();
 
-    private @Nullable TransactionAge age;
+    private volatile @Nullable TransactionAge age;
+
+    /// The snapshot of all statements, where that is not the start timestamp.
+    private @Nullable Timestamp imported;
+
+    /// The latest timestamp given to [#overwrite].
+    private Timestamp readElsewhere = Timestamp.ZERO;
+
     private @Nullable Timestamp read;
     private @Nullable SnapshotReader reader;
     private @Nullable Timestamp parentStart;
@@ -89,7 +96,7 @@ final class PercolatorTransaction implements Transaction {
     /// Whether a lock was raised to a version that is newer than every timestamp we drew.
     private boolean lockedAhead;
 
-    private boolean ended;
+    private volatile boolean ended;
 
     /// Also read by threads that fetch ahead.
     private volatile boolean readsNearby;
@@ -118,7 +125,24 @@ final class PercolatorTransaction implements Transaction {
         return reading;
     }
 
+    /// One that reads at a given timestamp and may write.
+    static PercolatorTransaction importing(
+            Timestamp snapshot, Services services, TransactionOptions options) {
+        Check.that(
+                options.isolation() != Isolation.READ_COMMITTED, "one snapshot for all statements");
+        PercolatorTransaction transaction = new PercolatorTransaction(services, options);
+        transaction.imported = snapshot;
+        services.running().began(snapshot);
+        return transaction;
+    }
+
     // Snapshots.
+
+    @Override
+    public @Nullable Timestamp startedAt() {
+        TransactionAge begun = age;
+        return begun == null || ended ? null : begun.start();
+    }
 
     @Override
     public Timestamp start() {
@@ -128,7 +152,7 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public Timestamp readTimestamp() {
         if (options.isolation() == Isolation.REPEATABLE_READ) {
-            return start();
+            return imported == null ? start() : imported;
         }
         if (read == null) {
             read = age == null ? start() : services.oracle().next();
@@ -464,6 +488,13 @@ final class PercolatorTransaction implements Transaction {
         write(key, null);
     }
 
+    @Override
+    public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
+        checkWritable();
+        buffer.put(key, value, null, readAt);
+        readElsewhere = Timestamp.max(readElsewhere, readAt);
+    }
+
     /// A key that must not exist at commit must still not, whatever is written over it.
     private void write(ByteSlice key, @Nullable ByteSlice value) {
         Write before = buffer.get(key);
@@ -602,7 +633,7 @@ final class PercolatorTransaction implements Transaction {
             };
         } finally {
             buffer.release();
-            services.running().ended(start());
+            stopRunning();
         }
     }
 
@@ -643,8 +674,18 @@ final class PercolatorTransaction implements Transaction {
                 if (!locks.perhaps().isEmpty()) {
                     services.committer().giveBackLocks(age.start(), Timestamp.MAX, locks.perhaps());
                 }
-                services.running().ended(age.start());
             }
+            stopRunning();
+        }
+    }
+
+    /// Lets garbage collection pass the snapshot.
+    private void stopRunning() {
+        if (age != null) {
+            services.running().ended(age.start());
+        }
+        if (imported != null) {
+            services.running().ended(imported);
         }
     }
 
@@ -679,7 +720,7 @@ final class PercolatorTransaction implements Transaction {
 
     private Timestamp latestForUpdate() {
         Timestamp latest = read == null ? start() : Timestamp.max(start(), read);
-        return Timestamp.max(latest, locks.latestForUpdate());
+        return Timestamp.max(Timestamp.max(latest, readElsewhere), locks.latestForUpdate());
     }
 
     private QuorateException errorOf(AbortReason reason) {

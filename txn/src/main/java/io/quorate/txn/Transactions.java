@@ -108,6 +108,11 @@ public final class Transactions implements TransactionManager {
     }
 
     @Override
+    public Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
+        return PercolatorTransaction.importing(snapshot, services, options);
+    }
+
+    @Override
     public Transaction readAt(Timestamp snapshot) {
         return PercolatorTransaction.at(snapshot, services);
     }

@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 public interface Transaction {
     Timestamp start();
 
+    /// The start timestamp if it is drawn and the transaction has not ended. Draws none; any thread may ask.
+    default @Nullable Timestamp startedAt() {
+        return null;
+    }
+
     /// The snapshot that reads of the current statement see.
     Timestamp readTimestamp();
 
@@ -101,6 +106,16 @@ public interface Transaction {
     void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate);
 
     void delete(ByteSlice key);
+
+    /// Puts, or with null deletes, a key that was read outside this transaction's snapshot. Takes no lock: at every
+    /// isolation level the commit fails if the key has a version after `readAt`, and otherwise lies after `readAt`.
+    default void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
+        if (value == null) {
+            delete(key);
+        } else {
+            put(key, value);
+        }
+    }
 
     /// The statement is carried out: locks and checks what it inserted, all keys of a region at once.
     /// Where it is not called, inserted keys are checked at commit.

@@ -1,5 +1,7 @@
 package io.quorate.txn.api;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +10,15 @@ public interface TransactionManager {
     /// Whatever it waits for, a [cancel][io.quorate.common.env.Cancellation] of its caller's work ends that with
     /// QUERY_CANCELED. Only a commit that may have happened goes on until it knows.
     Transaction begin(TransactionOptions options);
+
+    /// As [#begin], but all statements read at `snapshot`, and a version after it conflicts with a write.
+    ///
+    /// @param options not READ COMMITTED
+    /// @param snapshot even, and not after the oracle's time
+    default Transaction beginAt(TransactionOptions options, Timestamp snapshot) {
+        throw new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED, "this store cannot begin at a given snapshot");
+    }
 
     /// A transaction that only reads, and sees what another one sees that runs here or on another node and
     /// has written nothing.
