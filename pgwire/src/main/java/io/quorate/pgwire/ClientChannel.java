@@ -9,7 +9,9 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +22,22 @@ final class ClientChannel extends NioSocketChannel {
     private static final int KEEP_ALIVE_INTERVAL_SECONDS = 10;
     private static final int KEEP_ALIVE_PROBES = 6;
 
+    private volatile @Nullable SSLEngine tls;
+
     private ClientChannel(Channel listener, SocketChannel socket) {
         super(listener, socket);
     }
 
-    /// Writes what the socket takes at once. Only while nothing waits
+    void encryptWith(SSLEngine engine) {
+        tls = engine;
+    }
+
+    /// Null for a plaintext connection.
+    @Nullable SSLEngine tls() {
+        return tls;
+    }
+
+    /// Writes what the socket takes at once. Only without TLS, while nothing waits
     /// in Netty to be written, and from one thread: what is left goes through Netty.
     void writeNow(ByteBuffer bytes) throws IOException {
         javaChannel().write(bytes);

@@ -200,7 +200,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     /// Spares the event loop a waking up, as long as nothing waits there that must go first.
     private void writeNow(ByteBuffer chunk) {
-        if (unsent.get() > 0) {
+        if (unsent.get() > 0 || channel.tls() != null) {
             return;
         }
         try {
@@ -217,13 +217,6 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         bytes.writeBytes(chunk);
         unsent.incrementAndGet();
         channel.writeAndFlush(bytes).addListener(_ -> unsent.decrementAndGet());
-    }
-
-    /// Sends one raw byte, the answer to an encryption request.
-    void sendByte(char value) {
-        ByteWriter one = new ByteWriter(1);
-        one.putByte(value);
-        send(one);
     }
 
     /// Ends a wait in [#next(long)]. From any thread.

@@ -33,17 +33,24 @@ final class PgConnection implements Client {
     private final SqlEngine engine;
     private final CancelKeys cancelKeys;
     private final ConnectionIo io;
+    private final Authentication authentication;
     private final int cancelKey;
     private final ReplyWriter reply = new ReplyWriter(new ByteWriter(8192));
     private final Promise<Boolean> ended = new Promise<>();
     private volatile boolean shuttingDown;
     private volatile @Nullable Session current;
 
-    PgConnection(Env env, SqlEngine engine, CancelKeys cancelKeys, ConnectionIo io) {
+    PgConnection(
+            Env env,
+            SqlEngine engine,
+            CancelKeys cancelKeys,
+            ConnectionIo io,
+            Authentication authentication) {
         this.env = env;
         this.engine = engine;
         this.cancelKeys = cancelKeys;
         this.io = io;
+        this.authentication = authentication;
         byte[] secret = new byte[Integer.BYTES];
         env.random().nextSecret(secret);
         cancelKey = ByteBuffer.wrap(secret).getInt();
@@ -101,12 +108,7 @@ final class PgConnection implements Client {
     }
 
     private void run() {
-        FrontendMessage first = io.next();
-        while (first instanceof FrontendMessage.EncryptionRequest) {
-            io.sendByte('N');
-            first = io.next();
-        }
-        switch (first) {
+        switch (io.next()) {
             case FrontendMessage.CancelRequest cancel -> cancel(cancel);
             case FrontendMessage.Startup startup -> converse(startup);
             case FrontendMessage.Broken broken -> breakOff(broken);
@@ -168,7 +170,15 @@ final class PgConnection implements Client {
                         settings.put(name, value);
                     }
                 });
+        List<String> unknown =
+                startup.parameters().keySet().stream().filter(n -> n.startsWith("_pq_.")).toList();
+        if (startup.minor() > 0 || !unknown.isEmpty()) {
+            reply.negotiateProtocol(unknown);
+        }
         try {
+            if (!authentication.run(user, reply)) {
+                return null;
+            }
             settings.putAll(StartupOptions.parse(startup.parameters().get("options")));
             return engine.open(user, database.isEmpty() ? user : database, settings, this);
         } catch (QuorateException refused) {
@@ -178,11 +188,6 @@ final class PgConnection implements Client {
     }
 
     private Map<String, String> greet(FrontendMessage.Startup startup, Session session) {
-        List<String> unknown =
-                startup.parameters().keySet().stream().filter(n -> n.startsWith("_pq_.")).toList();
-        if (startup.minor() > 0 || !unknown.isEmpty()) {
-            reply.negotiateProtocol(unknown);
-        }
         reply.authenticationOk();
         session.takeNotices().forEach(reply::notice);
         if (!startup.parameters()

@@ -13,10 +13,12 @@ import io.quorate.pgwire.codec.FrontendDecoder;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.SqlEngine;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// Listens for PostgreSQL clients and gives each a session of one SQL engine.
 public final class PgServer implements AutoCloseable {
@@ -30,6 +32,7 @@ public final class PgServer implements AutoCloseable {
     private final SqlEngine engine;
     private final HeapBudget heap;
     private final StartupGate gate;
+    private final @Nullable ClientTls tls;
     private final CancelKeys cancelKeys = new CancelKeys();
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
     private final EventLoopGroup loops =
@@ -40,15 +43,27 @@ public final class PgServer implements AutoCloseable {
     /// Binds to the address (port 0: any) and begins to accept. Throws
     /// [java.net.BindException] when the port is taken.
     public static PgServer start(Env env, SqlEngine engine, InetSocketAddress address) {
-        return new PgServer(env, engine, address);
+        return start(env, engine, address, null);
     }
 
-    private PgServer(Env env, SqlEngine engine, InetSocketAddress address) {
+    /// @param tls null to offer none
+    public static PgServer start(
+            Env env, SqlEngine engine, InetSocketAddress address, @Nullable ClientTls tls) {
+        return new PgServer(env, engine, address, tls, StartupGate.TIMEOUT);
+    }
+
+    PgServer(
+            Env env,
+            SqlEngine engine,
+            InetSocketAddress address,
+            @Nullable ClientTls tls,
+            Duration loginTimeout) {
+        this.tls = tls;
         this.env = env;
         this.engine = engine;
         ClientLimits limits = engine.limits();
         heap = limits.heap();
-        gate = new StartupGate(limits.connectionsMax());
+        gate = new StartupGate(limits.connectionsMax(), loginTimeout);
         accepted = env.metrics().counter("quorate_pgwire_connections_total");
         env.metrics().gauge("quorate_pgwire_connections_open", connections::size);
         ServerBootstrap bootstrap =
@@ -92,8 +107,20 @@ public final class PgServer implements AutoCloseable {
         accepted.increment();
         InputMemory input = new InputMemory(heap);
         ConnectionIo io = new ConnectionIo(env, channel, input, heap.clients());
-        channel.pipeline().addLast(new FrontendDecoder(input), gate, io);
-        PgConnection connection = new PgConnection(env, engine, cancelKeys, io);
+        FrontendDecoder decoder = new FrontendDecoder(input);
+        decoder.beginLogin();
+        TlsNegotiation negotiation = new TlsNegotiation(tls);
+        channel.pipeline().addLast(negotiation.directTls(), decoder, negotiation, gate, io);
+        Authentication authentication =
+                new Authentication(
+                        env,
+                        engine,
+                        channel,
+                        io,
+                        decoder,
+                        gate,
+                        tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
+        PgConnection connection = new PgConnection(env, engine, cancelKeys, io, authentication);
         connections.add(connection);
         connection.start(() -> connections.remove(connection));
     }

@@ -9,25 +9,44 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Limits the number and the age of sockets that have not sent their start-up packet. The oldest makes room, so silent
+/// Limits the number and the age of sockets whose clients have not logged in. The oldest makes room, so silent
 /// sockets lock out neither clients nor cancel requests. Owned by the server's only event loop.
 @ChannelHandler.Sharable
 final class StartupGate extends ChannelInboundHandlerAdapter {
-    /// PostgreSQL's default `authentication_timeout`.
-    private static final long TIMEOUT_SECONDS = 60;
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final int SOCKETS_MIN = 256;
 
     private final int socketsMax;
+    private final Duration timeout;
     private final SequencedMap<Channel, Future<?>> timeouts = new LinkedHashMap<>();
 
-    StartupGate(int connectionsMax) {
+    StartupGate(int connectionsMax, Duration timeout) {
         socketsMax = Math.max(SOCKETS_MIN, connectionsMax);
+        this.timeout = timeout;
+    }
+
+    /// What a client has for TLS and its start-up packet, and again for the password exchange. The time between them
+    /// is the server's.
+    Duration timeout() {
+        return timeout;
+    }
+
+    /// The client has logged in. From any thread.
+    void release(Channel channel) {
+        channel.eventLoop()
+                .execute(() -> {
+                    if (timeouts.containsKey(channel)) {
+                        channel.pipeline().remove(this);
+                    }
+                });
     }
 
     @Override
@@ -39,24 +58,24 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
         timeouts.put(
                 channel,
                 context.executor()
-                        .schedule(() -> channel.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS));
+                        .schedule(() -> channel.close(), timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        context.fireChannelRead(message);
         if (message instanceof FrontendMessage.Startup) {
-            context.pipeline().remove(this);
+            cancel(timeouts.get(context.channel()));
         }
+        context.fireChannelRead(message);
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        forget(context.channel());
+        cancel(timeouts.remove(context.channel()));
     }
 
     private void evict(Channel channel) {
-        forget(channel);
+        cancel(timeouts.remove(channel));
         ReplyWriter reply = new ReplyWriter(new ByteWriter());
         reply.fatal(
                 ErrorCode.TOO_MANY_CONNECTIONS,
@@ -65,10 +84,9 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
-    private void forget(Channel channel) {
-        Future<?> timeout = timeouts.remove(channel);
-        if (timeout != null) {
-            timeout.cancel(false);
+    private static void cancel(@Nullable Future<?> timer) {
+        if (timer != null) {
+            timer.cancel(false);
         }
     }
 }

@@ -17,7 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts the byte stream into messages. Limits as PostgreSQL's: 10,000 bytes for a start-up packet and
-/// for messages that have no business being long, 1 GiB for the others.
+/// for messages that have no business being long, 1 GiB for the others. Until it has logged in, a client may send
+/// 10,000 more bytes in all.
 ///
 /// Only short messages wait in Netty's buffer. A long one is admitted by its header and collected on the heap; if it is
 /// refused, its body is skipped and the connection goes on. Long COPY data is passed on in chunks.
@@ -26,6 +27,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
     public static final int BUFFERED_BYTES_MAX = 32 << 10;
 
     private static final int STARTUP_BYTES_MAX = 10_000;
+    private static final int LOGIN_BYTES_MAX = 10_000;
     private static final int SMALL_BYTES_MAX = 10_000;
     private static final int LARGE_BYTES_MAX = 0x3fff_fffe;
     private static final int CANCEL_CODE = 80877102;
@@ -36,6 +38,17 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
     private boolean started;
     private boolean broken;
     private final Admission admission;
+    private int loginBytes;
+
+    // Set by the connection's thread before it sends what the client waits for.
+    private volatile boolean isLoggingIn;
+    private volatile Sasl expected = Sasl.NONE;
+
+    private enum Sasl {
+        NONE,
+        INITIAL,
+        FURTHER
+    }
 
     // The long message that is arriving. It has no body if it is COPY data or was refused.
     private char longType;
@@ -55,6 +68,20 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
 
     public FrontendDecoder(Admission admission) {
         this.admission = admission;
+    }
+
+    /// Limits what follows the start-up packet, until [#endLogin].
+    public void beginLogin() {
+        isLoggingIn = true;
+    }
+
+    /// Admits one SASL response.
+    public void expectSasl(boolean isInitial) {
+        expected = isInitial ? Sasl.INITIAL : Sasl.FURTHER;
+    }
+
+    public void endLogin() {
+        isLoggingIn = false;
     }
 
     @Override
@@ -101,7 +128,7 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
                     // Bytes sent before the answer could pass for encrypted ones later.
                     breakOff(null, out);
                 } else {
-                    out.add(new FrontendMessage.EncryptionRequest());
+                    out.add(new FrontendMessage.EncryptionRequest(code == SSL_CODE));
                 }
             }
             case CANCEL_CODE -> {
@@ -149,13 +176,15 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
             return;
         }
         char type = (char) in.getUnsignedByte(in.readerIndex());
-        if ("QPBDECSHXFdcf".indexOf(type) < 0) {
+        Sasl sasl = type == 'p' ? expected : Sasl.NONE;
+        if ("QPBDECSHXFdcf".indexOf(type) < 0 && sasl == Sasl.NONE) {
             breakOff("invalid frontend message type " + (int) type, out);
             return;
         }
         int length = in.getInt(in.readerIndex() + 1);
         int most = SMALL_MESSAGES.indexOf(type) >= 0 ? SMALL_BYTES_MAX : LARGE_BYTES_MAX;
-        if (length < 4 || length > most) {
+        boolean isLimited = isLoggingIn;
+        if (length < 4 || length > (isLimited ? LOGIN_BYTES_MAX - loginBytes : most)) {
             breakOff(null, out);
             return;
         }
@@ -169,7 +198,17 @@ public final class FrontendDecoder extends ByteToMessageDecoder {
         }
         in.skipBytes(5);
         admission.admit(length - 4);
-        out.add(parse(type, read(in, length - 4)));
+        loginBytes += isLimited ? length : 0;
+        if (sasl == Sasl.NONE) {
+            out.add(parse(type, read(in, length - 4)));
+            return;
+        }
+        expected = Sasl.NONE;
+        try {
+            out.add(FrontendParser.sasl(read(in, length - 4), sasl == Sasl.INITIAL));
+        } catch (MalformedMessage wrong) {
+            breakOff("malformed SASL response", out);
+        }
     }
 
     private void beginLong(char type, int length, List<Object> out) {

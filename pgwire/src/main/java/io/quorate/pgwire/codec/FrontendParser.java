@@ -36,6 +36,15 @@ final class FrontendParser {
         return message;
     }
 
+    /// @param isInitial whether it is the client's first, which names the mechanism
+    static FrontendMessage sasl(ByteSlice body, boolean isInitial) throws MalformedMessage {
+        MessageReader in = new MessageReader(body);
+        String mechanism = isInitial ? in.string() : "";
+        ByteSlice data = in.bytes(isInitial ? in.int32() : body.length());
+        in.end();
+        return new FrontendMessage.SaslResponse(mechanism, FrontendDecoder.utf8(data));
+    }
+
     private static FrontendMessage parseMessage(MessageReader in) throws MalformedMessage {
         String statement = in.string();
         String sql = in.string();

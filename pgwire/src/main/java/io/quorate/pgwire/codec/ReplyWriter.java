@@ -36,6 +36,23 @@ public final class ReplyWriter {
         end(start);
     }
 
+    /// AuthenticationSASL.
+    public void saslMechanisms(List<String> mechanisms) {
+        int start = begin('R');
+        out.putInt(10);
+        mechanisms.forEach(this::string);
+        out.putByte(0);
+        end(start);
+    }
+
+    /// AuthenticationSASLContinue or AuthenticationSASLFinal.
+    public void saslData(String data, boolean isFinal) {
+        int start = begin('R');
+        out.putInt(isFinal ? 12 : 11);
+        out.putRaw(ByteSlice.utf8(data));
+        end(start);
+    }
+
     public void negotiateProtocol(List<String> unknownOptions) {
         int start = begin('v');
         out.putInt(3 << 16);

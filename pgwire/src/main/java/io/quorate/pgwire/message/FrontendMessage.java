@@ -13,7 +13,17 @@ public sealed interface FrontendMessage {
     sealed interface Opening extends FrontendMessage {}
 
     /// Asks for TLS or GSS encryption before anything else.
-    record EncryptionRequest() implements Opening {}
+    record EncryptionRequest(boolean isTls) implements Opening {}
+
+    /// A step of authentication.
+    ///
+    /// @param mechanism empty in all but the first
+    record SaslResponse(String mechanism, String data) implements Opening {
+        @Override
+        public String toString() {
+            return "SaslResponse";
+        }
+    }
 
     record CancelRequest(int processId, ByteSlice secret) implements Opening {}
 

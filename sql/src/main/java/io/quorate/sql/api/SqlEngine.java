@@ -2,13 +2,20 @@ package io.quorate.sql.api;
 
 import io.quorate.common.memory.HeapBudget;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// SQL on one node.
 public interface SqlEngine {
-    /// Opens a session. `settings` are the start-up parameters that are settings (`application_name`,
+    /// Opens a session for an authenticated user. `settings` are the start-up parameters that are settings (`application_name`,
     /// `TimeZone`, ...). Throws INVALID_CATALOG_NAME for a database that is not there, and
     /// UNDEFINED_OBJECT for an unknown setting.
     Session open(String user, String database, Map<String, String> settings, Client client);
+
+    /// What a client must prove before a session is opened for this user; null if it needs no password. For a user who
+    /// cannot log in it is a [decoy][ScramVerifier#decoy], or INVALID_AUTHORIZATION_SPECIFICATION is thrown.
+    default @Nullable ScramVerifier verifier(String user) {
+        return null;
+    }
 
     /// Forwards a cancel request to the node that has the session, which checks [Client#hasCancelKey].
     /// Throws CONNECTION_FAILURE if that node does not answer. An engine without peers does nothing.
