@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.ConnectionUrl;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -30,7 +31,7 @@ final class NodeMetrics implements AutoCloseable {
         try {
             now = read();
         } catch (SQLException away) {
-            log.debug("no metrics url={}", url, away);
+            log.debug("no metrics url={}", ConnectionUrl.shown(url), away);
             close();
             return Map.of();
         }
@@ -72,7 +73,7 @@ final class NodeMetrics implements AutoCloseable {
         try {
             open.close();
         } catch (SQLException broken) {
-            log.debug("connection was broken url={}", url, broken);
+            log.debug("connection was broken url={}", ConnectionUrl.shown(url), broken);
         }
     }
 }

@@ -153,8 +153,11 @@ public final class NodeProcesses implements BankCluster {
 
     private Process launch(int index) {
         try {
-            return new ProcessBuilder(commandLine(mainClass, nodeArguments(index)))
-                    .redirectErrorStream(true)
+            ProcessBuilder builder =
+                    new ProcessBuilder(commandLine(mainClass, nodeArguments(index)));
+            // The demo's own nodes listen on loopback and take no password.
+            builder.environment().remove("QUORATE_PASSWORD");
+            return builder.redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logOf(index).toFile()))
                     .start();
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.slt;
 
+import io.quorate.tools.ConnectionUrl;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ public final class SltCommand implements Callable<Integer> {
                 }
             }
             new SltCampaign(
-                            SltUrl.toJdbc(url),
+                            ConnectionUrl.completed(SltUrl.toJdbc(url), System.getenv()),
                             failuresShown,
                             splitSeed,
                             journal,

@@ -1,0 +1,5 @@
+/// What the JDBC clients of the command line share.
+@NullMarked
+package io.quorate.tools;
+
+import org.jspecify.annotations.NullMarked;
