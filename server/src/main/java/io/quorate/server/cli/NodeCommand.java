@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
+import io.quorate.server.net.PeerTls;
 import io.quorate.server.net.TcpNetwork;
 import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
@@ -135,7 +136,8 @@ final class NodeCommand implements Callable<Integer> {
         }
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
-        NodeIdentity.Found found = new NodeIdentity(data.toAbsolutePath(), networkId, flags).find();
+        NodeIdentity.Found found =
+                new NodeIdentity(data.toAbsolutePath(), networkId, flags, PeerTls.NONE).find();
         NodeId self = found.self().id();
         TcpNetwork network = new TcpNetwork(self, networkId, peerAddress, Map.of());
         found.directory().subscribe(map -> network.setPeers(Addresses.ofOthers(self, map, named)));

@@ -11,6 +11,7 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.server.net.GuestCall;
+import io.quorate.server.net.PeerTls;
 import io.quorate.server.node.JoinService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +46,7 @@ final class NodeIdentity {
     private final Disk disk;
     private final long networkId;
     private final Flags flags;
+    private final PeerTls tls;
 
     /// @param id null without `--id`
     /// @param address at which others are to reach the node
@@ -58,7 +60,8 @@ final class NodeIdentity {
 
     record Found(NodeRecord self, NodeDirectory directory) {}
 
-    NodeIdentity(Path data, long networkId, Flags flags) {
+    NodeIdentity(Path data, long networkId, Flags flags, PeerTls tls) {
+        this.tls = tls;
         this.data = data;
         this.disk = new MachineDisk(data);
         this.networkId = networkId;
@@ -162,7 +165,7 @@ final class NodeIdentity {
     /// Asks one of the `--join` addresses; null if it does not answer.
     private <Q, R> @Nullable R ask(Network.Service<Q, R> service, Q request, int attempt) {
         InetSocketAddress seed = flags.join().get(attempt % flags.join().size());
-        switch (new GuestCall(networkId, seed, null).call(service, request)) {
+        switch (new GuestCall(networkId, seed, null, tls).call(service, request)) {
             case GuestCall.Answered<R>(R reply) -> {
                 return reply;
             }
@@ -182,7 +185,7 @@ final class NodeIdentity {
 
     /// The map of the node at a `--join` address; null if it does not answer.
     private @Nullable ClusterMap describe(InetSocketAddress seed) {
-        return switch (new GuestCall(networkId, seed, null).call(JoinService.DESCRIBE, true)) {
+        return switch (new GuestCall(networkId, seed, null, tls).call(JoinService.DESCRIBE, true)) {
             case GuestCall.Answered<ClusterMap>(ClusterMap map) -> map;
             case GuestCall.Refused<ClusterMap>(String why) -> throw cannotJoin(seed, why);
             case GuestCall.NotReady<ClusterMap> _, GuestCall.Unreachable<ClusterMap> _ -> null;
@@ -204,7 +207,7 @@ final class NodeIdentity {
         CountDownLatch answered = new CountDownLatch(asked.size());
         for (InetSocketAddress address : asked) {
             Thread.startVirtualThread(() -> {
-                if (new GuestCall(networkId, address, null).call(JoinService.DESCRIBE, true)
+                if (new GuestCall(networkId, address, null, tls).call(JoinService.DESCRIBE, true)
                         instanceof GuestCall.Answered<ClusterMap>(ClusterMap map)) {
                     maps.add(map);
                 }
@@ -236,7 +239,7 @@ final class NodeIdentity {
             return;
         }
         GuestCall.Result<ClusterMap> probe =
-                new GuestCall(networkId, Addresses.parse(recorded.address()), id)
+                new GuestCall(networkId, Addresses.parse(recorded.address()), id, tls)
                         .call(JoinService.DESCRIBE, true);
         if (probe instanceof GuestCall.Answered || probe instanceof GuestCall.NotReady) {
             throw new IllegalStateException(

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             StartCommand.class,
             NodeCommand.class,
+            CertCommand.class,
             StatusCommand.class,
             DecommissionCommand.class,
             DemoCommand.class,

@@ -28,6 +28,7 @@ final class Dialer implements AutoCloseable {
     private final Bootstrap bootstrap;
     private final Resolver resolver;
     private final Duration heartbeat;
+    private final PeerTls tls;
 
     /// Each peer has at most one lookup in flight.
     private final ExecutorService lookups =
@@ -38,7 +39,8 @@ final class Dialer implements AutoCloseable {
         InetAddress resolve(String host) throws UnknownHostException;
     }
 
-    Dialer(EventLoopGroup loops, Resolver resolver, Duration heartbeat) {
+    Dialer(EventLoopGroup loops, Resolver resolver, Duration heartbeat, PeerTls tls) {
+        this.tls = tls;
         this.resolver = resolver;
         this.heartbeat = heartbeat;
         bootstrap =
@@ -89,6 +91,7 @@ final class Dialer implements AutoCloseable {
                                                 new Heartbeat(Frame.ping(), heartbeat),
                                                 TcpNetwork.framing(),
                                                 handler);
+                                tls.dial(channel);
                             }
                         })
                 .connect(resolver.resolve(address.getHostString()), address.getPort());

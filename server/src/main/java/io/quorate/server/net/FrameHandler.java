@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,10 @@ abstract class FrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        closeReason = String.valueOf(cause.getMessage());
+        closeReason =
+                cause.getCause() instanceof SSLException tls
+                        ? PeerTls.describe(tls)
+                        : String.valueOf(cause.getMessage());
         log.debug("peer connection failed remote={}", context.channel().remoteAddress(), cause);
         context.close();
     }

@@ -11,6 +11,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// One call over a connection of its own, by a process that has no node id yet or has not begun to listen.
@@ -33,10 +34,13 @@ public final class GuestCall {
     private final long clusterId;
     private final InetSocketAddress address;
     private final int target;
+    private final PeerTls tls;
 
     /// @param address resolved for each call
     /// @param target the node that is expected there; null for any
-    public GuestCall(long clusterId, InetSocketAddress address, @Nullable NodeId target) {
+    public GuestCall(
+            long clusterId, InetSocketAddress address, @Nullable NodeId target, PeerTls tls) {
+        this.tls = tls;
         this.clusterId = clusterId;
         this.address = address;
         this.target = target == null ? 0 : target.value();
@@ -56,8 +60,14 @@ public final class GuestCall {
                     new InetSocketAddress(address.getHostString(), address.getPort()),
                     CONNECT_MILLIS);
             socket.setSoTimeout((int) Heartbeat.INTERVAL.multipliedBy(5).toMillis());
-            socket.getOutputStream().write(out.backingArray(), 0, out.length());
-            return awaitAnswer(socket, service);
+            Socket secured = tls.dial(socket);
+            secured.getOutputStream().write(out.backingArray(), 0, out.length());
+            return awaitAnswer(secured, service);
+        } catch (SSLException e) {
+            // With such a cause, the connection broke during the handshake.
+            return e.getCause() instanceof IOException
+                    ? new Unreachable<>("connection closed")
+                    : new Refused<>(PeerTls.describe(e));
         } catch (CorruptBytes e) {
             return new Refused<>("it is not the --listen address of a Quorate node");
         } catch (IOException e) {

@@ -63,7 +63,8 @@ final class Peer {
         if (channel == null) {
             return new CallResult.NotSent<>("no connection to " + id + ": " + connected.why());
         }
-        if (channel.isActive() && !channel.isWritable()) {
+        // A channel that is being closed is not writable either, and says so by the greatest count.
+        if (!channel.isWritable() && channel.bytesBeforeWritable() != Long.MAX_VALUE) {
             return new CallResult.NotSent<>("the send queue to " + id + " is full");
         }
         long callId = nextCall.incrementAndGet();

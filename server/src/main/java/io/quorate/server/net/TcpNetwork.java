@@ -26,7 +26,9 @@ import io.quorate.common.env.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,6 +42,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TcpNetwork.class);
 
     private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
+
+    /// Accepted connections that have not been admitted yet. Beyond this, the oldest is closed.
+    private static final int STRANGERS_MAX = 256;
 
     private final NodeId node;
     private final long clusterId;
@@ -58,6 +63,9 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
     /// Connections that others opened. An event loop that ends leaves them open.
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+
+    /// Owned by the event loop.
+    private final SequencedSet<Channel> strangers = new LinkedHashSet<>();
 
     private volatile @Nullable Env env;
 
@@ -81,7 +89,17 @@ public final class TcpNetwork implements Network, AutoCloseable {
             long clusterId,
             InetSocketAddress address,
             Map<NodeId, InetSocketAddress> others) {
-        this(node, clusterId, address, others, InetAddress::getByName, Heartbeat.INTERVAL);
+        this(node, clusterId, address, others, PeerTls.NONE);
+    }
+
+    /// As the other; with TLS, only nodes that have the cluster's certificate are talked to.
+    public TcpNetwork(
+            NodeId node,
+            long clusterId,
+            InetSocketAddress address,
+            Map<NodeId, InetSocketAddress> others,
+            PeerTls tls) {
+        this(node, clusterId, address, others, tls, InetAddress::getByName, Heartbeat.INTERVAL);
     }
 
     TcpNetwork(
@@ -89,11 +107,12 @@ public final class TcpNetwork implements Network, AutoCloseable {
             long clusterId,
             InetSocketAddress address,
             Map<NodeId, InetSocketAddress> others,
+            PeerTls tls,
             Dialer.Resolver resolver,
             Duration heartbeat) {
         this.node = node;
         this.clusterId = clusterId;
-        dialer = new Dialer(loops, resolver, heartbeat);
+        dialer = new Dialer(loops, resolver, heartbeat, tls);
         setPeers(others);
         Frame pong = new Frame.Reply(Frame.NO_CALL, ByteSlice.EMPTY);
         try {
@@ -108,11 +127,14 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                         @Override
                                         protected void initChannel(SocketChannel channel) {
                                             accepted.add(channel);
+                                            addStranger(channel);
                                             channel.pipeline()
                                                     .addLast(
                                                             new Heartbeat(pong, heartbeat),
                                                             framing(),
                                                             new Incoming());
+                                            tls.accept(
+                                                    channel, reason -> logRefusal(channel, reason));
                                         }
                                     })
                             .bind(address)
@@ -229,6 +251,22 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
     }
 
+    private void addStranger(Channel channel) {
+        if (strangers.size() == STRANGERS_MAX) {
+            strangers.removeFirst().close();
+        }
+        strangers.add(channel);
+        channel.closeFuture().addListener(_ -> strangers.remove(channel));
+    }
+
+    private void logRefusal(Channel channel, String reason) {
+        long now = System.nanoTime();
+        if (now - nextWarningNanos >= 0) {
+            nextWarningNanos = now + WARNING_INTERVAL_NANOS;
+            log.warn("peer refused remote={} reason=\"{}\"", channel.remoteAddress(), reason);
+        }
+    }
+
     private Env env() {
         Env attached = env;
         if (attached == null) {
@@ -317,6 +355,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                 .formatted(sender(hello), hello.target(), node));
             } else {
                 from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
+                strangers.remove(channel);
             }
         }
 
@@ -334,11 +373,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         }
 
         private void refuse(Channel channel, String reason) {
-            long now = System.nanoTime();
-            if (now - nextWarningNanos >= 0) {
-                nextWarningNanos = now + WARNING_INTERVAL_NANOS;
-                log.warn("peer refused remote={} reason=\"{}\"", channel.remoteAddress(), reason);
-            }
+            logRefusal(channel, reason);
             FrameHandler.send(channel, new Frame.Refused(reason));
             channel.close();
         }

@@ -285,6 +285,7 @@ final class TcpNetworkTest {
                         cluster,
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         others,
+                        PeerTls.NONE,
                         resolver,
                         heartbeat);
         Env env =

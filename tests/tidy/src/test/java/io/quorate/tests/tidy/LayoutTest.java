@@ -24,12 +24,20 @@ class LayoutTest {
     /// Third-party packages and the only packages of ours that may use them.
     private static final Map<String, List<String>> THIRD_PARTY =
             Map.of(
-                    "org.apache.calcite", List.of("io.quorate.sql.optimize"),
-                    "org.rocksdb", List.of("io.quorate.region.engine"),
-                    "io.netty", List.of("io.quorate.pgwire", "io.quorate.server.net"),
-                    "picocli", List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
-                    "com.zaxxer.hikari", List.of("io.quorate.tools.bank"),
-                    "org.postgresql", List.of("io.quorate.server", "io.quorate.tools"));
+                    "org.apache.calcite",
+                    List.of("io.quorate.sql.optimize"),
+                    "org.rocksdb",
+                    List.of("io.quorate.region.engine"),
+                    "io.netty",
+                    List.of("io.quorate.pgwire", "io.quorate.server.net"),
+                    "org.bouncycastle",
+                    List.of("io.quorate.server.security"),
+                    "picocli",
+                    List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
+                    "com.zaxxer.hikari",
+                    List.of("io.quorate.tools.bank"),
+                    "org.postgresql",
+                    List.of("io.quorate.server", "io.quorate.tools"));
 
     /// Where the machine's own time, chance, threads, files and sockets may be touched.
     private static final List<String> MACHINE =
