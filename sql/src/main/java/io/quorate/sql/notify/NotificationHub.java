@@ -172,7 +172,7 @@ public final class NotificationHub {
         if (env.clock().nanos() - lastReadNanos <= SILENCE_NANOS_MAX) {
             return;
         }
-        for (Listener listener : listeners) {
+        for (Listener listener : List.copyOf(listeners)) {
             listeners.remove(listener);
             listener.fail(
                     new QuorateException(

@@ -8,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.CopyOutSource;
+import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
@@ -20,6 +21,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RepeatedInsert;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
@@ -29,6 +31,7 @@ import io.quorate.sql.session.copy.BinaryCopyDecoder;
 import io.quorate.sql.session.copy.BinaryCopyEncoder;
 import io.quorate.sql.session.copy.CopyDecoder;
 import io.quorate.sql.session.copy.CopyEncoder;
+import io.quorate.sql.session.copy.CopyFilter;
 import io.quorate.sql.session.copy.CopyOptions;
 import io.quorate.sql.session.copy.CopyReader;
 import io.quorate.sql.session.copy.CopyRowSize;
@@ -66,10 +69,7 @@ final class CopyStatements {
             throw Utilities.unsupported(
                     "COPY with a file or program on the server", copy.position());
         }
-        if (copy.where() != null) {
-            throw Utilities.unsupported("COPY … WHERE", copy.where().position());
-        }
-        CopyOptions options = CopyOptions.of(copy.options());
+        CopyOptions options = CopyOptions.of(copy.options(), copy.from());
         return copy.from() ? from(copy, options) : to(copy, options);
     }
 
@@ -89,11 +89,17 @@ final class CopyStatements {
             Schema schema = transactions.schema();
             TableDescriptor table = table(source.name(), schema);
             List<ColumnDescriptor> columns = columns(source, table);
+            options.requireColumns(names(columns), name -> table.column(name) != null);
             List<@Nullable SqlType> types = new ArrayList<>();
             columns.forEach(column -> types.add(column.type()));
             CompiledPlan plan =
                     session.plan(
                             Parser.parseStatement(Loader.insertSql(table, columns)), schema, types);
+            Expression where = copy.where();
+            CompiledPlan filter =
+                    where == null
+                            ? null
+                            : session.plan(CopyFilter.query(where, table, columns), schema, types);
             if (transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction =
                         isAlone
@@ -102,7 +108,14 @@ final class CopyStatements {
                 if (transactions.guard().admit(schema, plan.physical(), transaction)) {
                     return new UtilityResult.CopyIn(
                             new Loader(
-                                    table, columns, options, schema, plan, transaction, isAlone));
+                                    table,
+                                    columns,
+                                    options,
+                                    schema,
+                                    plan,
+                                    filter,
+                                    transaction,
+                                    isAlone));
                 }
                 if (isAlone) {
                     transactions.rollback();
@@ -125,6 +138,12 @@ final class CopyStatements {
                     };
             Schema schema = transactions.schema();
             CompiledPlan plan = session.plan(query, schema, List.of());
+            options.requireColumns(
+                    plan.physical().columns().stream().map(OutputColumn::name).toList(),
+                    name ->
+                            copy.source() instanceof UtilityStatement.CopySource.Table source
+                                    && relation(source.name(), schema).columns().stream()
+                                            .anyMatch(column -> column.name().equals(name)));
             if (plan.physical().writes() && transactions.isReadOnly()) {
                 throw new QuorateException(
                         ErrorCode.READ_ONLY_SQL_TRANSACTION,
@@ -213,6 +232,10 @@ final class CopyStatements {
         return columns;
     }
 
+    private static List<String> names(List<ColumnDescriptor> columns) {
+        return columns.stream().map(ColumnDescriptor::name).toList();
+    }
+
     /// What COPY means without a list of columns: those that are not computed.
     private static List<? extends RelationColumn> copied(Relation relation) {
         return relation instanceof TableDescriptor table
@@ -238,6 +261,7 @@ final class CopyStatements {
         private final List<ColumnDescriptor> columns;
         private final Schema schema;
         private final RepeatedInsert insert;
+        private final @Nullable CompiledPlan filter;
         private final RowTarget target;
 
         /// Whether it commits by itself, so that what is wrong is told instead of the number of rows.
@@ -254,6 +278,7 @@ final class CopyStatements {
                 CopyOptions options,
                 Schema schema,
                 CompiledPlan plan,
+                @Nullable CompiledPlan filter,
                 Transaction transaction,
                 boolean isAlone) {
             this.table = table;
@@ -261,16 +286,14 @@ final class CopyStatements {
             this.schema = schema;
             this.options = options;
             this.isAlone = isAlone;
+            this.filter = filter;
             insert = new RepeatedInsert(plan);
             target = transactions.targetFor(table, transaction);
             session.calls().beginStatement(schema);
             decoder =
                     options.binary()
                             ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
-                            : new CopyDecoder(
-                                    options,
-                                    columns.stream().map(ColumnDescriptor::name).toList(),
-                                    this::textRow);
+                            : new CopyDecoder(options, table.name(), names(columns), this::textRow);
         }
 
         @Override
@@ -291,6 +314,10 @@ final class CopyStatements {
         @Override
         public String finish() {
             decoder.finish();
+            String warning = decoder instanceof CopyDecoder text ? text.warning() : null;
+            if (warning != null) {
+                session.notice(new Session.Notice("WARNING", "01000", warning, null, null));
+            }
             insert.finish(context(target.transaction(), NO_VALUES, schema));
             target.transaction().endStatement();
             target.finish();
@@ -323,13 +350,6 @@ final class CopyStatements {
         }
 
         private void textRow(List<@Nullable String> fields) {
-            if (fields.size() > columns.size()) {
-                throw malformed("extra data after last expected column");
-            }
-            if (fields.size() < columns.size()) {
-                throw malformed(
-                        "missing data for column \"" + columns.get(fields.size()).name() + "\"");
-            }
             @Nullable Object[] values = new Object[fields.size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = decoded(columns.get(i), fields.get(i));
@@ -357,16 +377,35 @@ final class CopyStatements {
             Cancellation.step();
             ExecutionContext context = context(target.transaction(), values, schema);
             try {
+                if (!isWanted(context)) {
+                    return;
+                }
                 insert.row(context);
             } catch (QuorateException error) {
-                throw error.withContext(line());
+                // A text decoder adds the line itself.
+                throw options.binary() ? error.withContext(line()) : error;
             }
             rows++;
-            if (rows % ROWS_PER_LOCK == 0) {
-                target.transaction().endStatement();
-                insert.endBatch(context);
+            try {
+                if (rows % ROWS_PER_LOCK == 0) {
+                    target.transaction().endStatement();
+                    insert.endBatch(context);
+                }
+                target.endRow();
+            } catch (QuorateException error) {
+                // Any row of the batch may be the cause.
+                throw error.withContext(
+                        "COPY " + table.name() + ", up to line " + decoder.lineNumber());
             }
-            target.endRow();
+        }
+
+        private boolean isWanted(ExecutionContext context) {
+            if (filter == null) {
+                return true;
+            }
+            try (Execution execution = filter.start(context)) {
+                return execution.next() != null;
+            }
         }
 
         private @Nullable Object decoded(ColumnDescriptor column, @Nullable String field) {
@@ -377,13 +416,8 @@ final class CopyStatements {
                 return TypeText.decode(column.type(), field, format);
             } catch (QuorateException error) {
                 throw error.withContext(
-                        line() + ", column " + column.name() + ": \"" + field + "\"");
+                        line() + ", column " + column.name() + ": " + CopyDecoder.excerpt(field));
             }
-        }
-
-        private QuorateException malformed(String message) {
-            return new QuorateException(ErrorCode.BAD_COPY_FILE_FORMAT, message)
-                    .withContext(line());
         }
 
         private String line() {

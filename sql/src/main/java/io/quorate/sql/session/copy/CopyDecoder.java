@@ -3,12 +3,8 @@ package io.quorate.sql.session.copy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.type.ValueSize;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,26 +12,38 @@ import org.jspecify.annotations.Nullable;
 /// Cuts a stream of pieces into lines and these into fields. A line may span pieces; in csv a quoted
 /// field may span lines.
 public final class CopyDecoder implements CopyReader {
+    private static final int EXCERPT_CHARACTERS = 100;
+
     private final CopyOptions options;
+    private final String table;
+    private final CopyFields fields;
     private final List<String> columns;
     private final Consumer<List<@Nullable String>> rows;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream(256);
     private boolean inQuotes;
     private boolean afterEscape;
     private boolean afterCarriageReturn;
-    private boolean skipHeader;
+    private boolean begun;
+    private boolean storedByteOrderMark;
+
+    /// Whether a line has ended with a line feed; a lone carriage return is an error then.
+    private boolean hasLineFeeds;
+
     private boolean ended;
     private long lineNumber;
 
-    /// `rows` is given each row's fields, null for NULL.
-    ///
-    /// @param columns their names, for a first line that must be these
+    /// @param table its name, for errors
+    /// @param rows is given one field per column, null for NULL
     public CopyDecoder(
-            CopyOptions options, List<String> columns, Consumer<List<@Nullable String>> rows) {
+            CopyOptions options,
+            String table,
+            List<String> columns,
+            Consumer<List<@Nullable String>> rows) {
         this.options = options;
         this.columns = columns;
         this.rows = rows;
-        skipHeader = options.header();
+        this.table = table;
+        this.fields = new CopyFields(options, options.delimiter(), columns);
     }
 
     @Override
@@ -47,6 +55,7 @@ public final class CopyDecoder implements CopyReader {
             if (end < 0) {
                 take(piece.get(at++));
             } else {
+                hasLineFeeds = true;
                 endLine(piece.slice(at, end));
                 at = end + 1;
             }
@@ -80,7 +89,15 @@ public final class CopyDecoder implements CopyReader {
     @Override
     public void finish() {
         if (options.csv() && inQuotes) {
-            throw bad("unterminated CSV quoted field");
+            lineNumber++;
+            String start =
+                    new String(
+                            line.toByteArray(),
+                            0,
+                            Math.min(line.size(), 4 * EXCERPT_CHARACTERS + 4),
+                            StandardCharsets.UTF_8);
+            throw bad("unterminated CSV quoted field")
+                    .withContext(place() + ": " + excerpt(start.replace('\0', ' ')));
         }
         if (line.size() > 0) {
             endLine();
@@ -92,11 +109,22 @@ public final class CopyDecoder implements CopyReader {
         return lineNumber;
     }
 
+    /// A warning about data that was accepted; null if there is none.
+    public @Nullable String warning() {
+        return storedByteOrderMark
+                ? "the data begins with a byte order mark, which became part of the first value"
+                : null;
+    }
+
     private void take(byte next) {
         if (afterCarriageReturn) {
             afterCarriageReturn = false;
             if (next == '\n') {
+                hasLineFeeds = true;
                 return;
+            }
+            if (hasLineFeeds && !ended) {
+                throw strayCarriageReturn();
             }
         }
         if (options.csv()) {
@@ -106,12 +134,22 @@ public final class CopyDecoder implements CopyReader {
         }
     }
 
+    private QuorateException strayCarriageReturn() {
+        return (options.csv()
+                        ? bad("unquoted carriage return found in data")
+                                .withHint("Use quoted CSV field to represent carriage return.")
+                        : bad("literal carriage return found in data")
+                                .withHint("Use \"\\r\" to represent carriage return."))
+                .withContext(place());
+    }
+
     private void takeText(byte next) {
         if (afterEscape) {
             afterEscape = false;
             line.write(next);
         } else if (next == '\n' || next == '\r') {
             afterCarriageReturn = next == '\r';
+            hasLineFeeds |= next == '\n';
             endLine();
         } else {
             afterEscape = next == '\\';
@@ -123,8 +161,12 @@ public final class CopyDecoder implements CopyReader {
         boolean lineEnd = next == '\n' || next == '\r';
         if (lineEnd && !inQuotes) {
             afterCarriageReturn = next == '\r';
+            hasLineFeeds |= next == '\n';
             endLine();
             return;
+        }
+        if (next == '\n') {
+            lineNumber++;
         }
         if (afterEscape) {
             afterEscape = false;
@@ -143,21 +185,68 @@ public final class CopyDecoder implements CopyReader {
     }
 
     private void endLine(ByteSlice bytes) {
-        String text = bytes.isAscii() ? bytes.toUtf8() : decode(bytes);
         lineNumber++;
         if (ended) {
             return;
         }
-        if (skipHeader) {
-            skipHeader = false;
-            if (options.matchHeader()) {
-                checkHeader(options.csv() ? csvFields(text) : textFields(text));
-            }
-        } else if (text.equals("\\.")) {
-            ended = true;
-        } else {
-            rows.accept(options.csv() ? csvFields(text) : textFields(text));
+        String text;
+        try {
+            text = options.encoding().decode(bytes);
+        } catch (QuorateException error) {
+            throw hinted(error, CopyHints.ofBytes(bytes, options)).withContext(place());
         }
+        boolean isFirst = !begun;
+        boolean marked = isFirst && CopyHints.hasByteOrderMark(bytes);
+        begun = true;
+        try {
+            if (isFirst && options.header()) {
+                if (options.matchHeader()) {
+                    checkHeader(split(text, options.delimiter()));
+                }
+            } else if (text.equals("\\.")) {
+                ended = true;
+            } else {
+                row(fields.split(text));
+                storedByteOrderMark |= marked;
+            }
+        } catch (QuorateException error) {
+            // Other classes, such as a cancellation, are not caused by the line.
+            boolean isData = error.code().sqlState().startsWith("22");
+            String hint =
+                    !isData
+                            ? null
+                            : marked ? CopyHints.BYTE_ORDER_MARK : hint(error, text, isFirst);
+            QuorateException explained = hinted(error, hint);
+            throw error.context() == null
+                    ? explained.withContext(place() + ": " + excerpt(text))
+                    : explained;
+        }
+    }
+
+    private void row(List<@Nullable String> values) {
+        if (values.size() > columns.size()) {
+            throw bad("extra data after last expected column");
+        }
+        if (values.size() < columns.size()) {
+            throw bad("missing data for column \"" + columns.get(values.size()) + "\"");
+        }
+        rows.accept(values);
+    }
+
+    private @Nullable String hint(QuorateException error, String text, boolean isFirst) {
+        if (error.code() == ErrorCode.CHARACTER_NOT_IN_REPERTOIRE) {
+            return null;
+        }
+        List<@Nullable String> values = split(text, options.delimiter());
+        if (values.size() != columns.size()) {
+            return CopyHints.ofFieldCount(
+                    columns.size(), options, each -> split(text, each).size());
+        }
+        return isFirst && !options.header() ? CopyHints.ofFirstRow(values, columns) : null;
+    }
+
+    private List<@Nullable String> split(String text, char delimiter) {
+        return new CopyFields(options, delimiter, List.of()).split(text);
     }
 
     private void checkHeader(List<@Nullable String> names) {
@@ -185,116 +274,21 @@ public final class CopyDecoder implements CopyReader {
         }
     }
 
-    private static String decode(ByteSlice bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .decode(bytes.asByteBuffer())
-                    .toString();
-        } catch (CharacterCodingException wrong) {
-            throw new QuorateException(
-                    ErrorCode.CHARACTER_NOT_IN_REPERTOIRE,
-                    "invalid byte sequence for encoding \"UTF8\"",
-                    wrong);
-        }
+    /// Text as an error's context quotes it.
+    public static String excerpt(String text) {
+        return text.codePointCount(0, text.length()) <= EXCERPT_CHARACTERS
+                ? "\"" + text + "\""
+                : "\""
+                        + text.substring(0, text.offsetByCodePoints(0, EXCERPT_CHARACTERS))
+                        + "...\"";
     }
 
-    private List<@Nullable String> textFields(String text) {
-        List<@Nullable String> fields = new ArrayList<>();
-        int start = 0;
-        for (int i = 0; i <= text.length(); i++) {
-            if (i == text.length() || text.charAt(i) == options.delimiter()) {
-                String raw = text.substring(start, i);
-                ValueSize.checkElements(fields.size());
-                fields.add(raw.equals(options.nullText()) ? null : unescape(raw));
-                start = i + 1;
-            } else if (text.charAt(i) == '\\') {
-                i++;
-            }
-        }
-        return fields;
+    private String place() {
+        return "COPY " + table + ", line " + lineNumber;
     }
 
-    private static String unescape(String raw) {
-        if (raw.indexOf('\\') < 0) {
-            return raw;
-        }
-        StringBuilder plain = new StringBuilder(raw.length());
-        for (int i = 0; i < raw.length(); i++) {
-            char c = raw.charAt(i);
-            if (c != '\\' || i + 1 == raw.length()) {
-                plain.append(c);
-                continue;
-            }
-            char escaped = raw.charAt(++i);
-            switch (escaped) {
-                case 'b' -> plain.append('\b');
-                case 'f' -> plain.append('\f');
-                case 'n' -> plain.append('\n');
-                case 'r' -> plain.append('\r');
-                case 't' -> plain.append('\t');
-                case 'v' -> plain.append('\u000b');
-                case 'x' -> i = number(raw, i + 1, 16, 2, plain, escaped);
-                case '0', '1', '2', '3', '4', '5', '6', '7' ->
-                        i = number(raw, i, 8, 3, plain, escaped);
-                default -> plain.append(escaped);
-            }
-        }
-        return plain.toString();
-    }
-
-    /// Appends the character with the number whose digits begin at `from`; returns the last digit's
-    /// place, or appends `instead` where there is no digit.
-    private static int number(
-            String raw, int from, int radix, int digitsMax, StringBuilder plain, char instead) {
-        int value = 0;
-        int at = from;
-        while (at < raw.length()
-                && at < from + digitsMax
-                && Character.digit(raw.charAt(at), radix) >= 0) {
-            value = value * radix + Character.digit(raw.charAt(at), radix);
-            at++;
-        }
-        plain.append(at == from ? instead : (char) (value & 0xff));
-        return at - 1;
-    }
-
-    private List<@Nullable String> csvFields(String text) {
-        List<@Nullable String> fields = new ArrayList<>();
-        StringBuilder field = new StringBuilder();
-        boolean quoted = false;
-        boolean everQuoted = false;
-        for (int i = 0; i <= text.length(); i++) {
-            boolean end = i == text.length();
-            char c = end ? options.delimiter() : text.charAt(i);
-            if (quoted && !end) {
-                boolean escapes =
-                        c == options.escape()
-                                && i + 1 < text.length()
-                                && (text.charAt(i + 1) == options.quote()
-                                        || text.charAt(i + 1) == options.escape());
-                if (escapes) {
-                    field.append(text.charAt(++i));
-                } else if (c == options.quote()) {
-                    quoted = false;
-                } else {
-                    field.append(c);
-                }
-            } else if (!end && c == options.quote()) {
-                quoted = true;
-                everQuoted = true;
-            } else if (c == options.delimiter()) {
-                String value = field.toString();
-                ValueSize.checkElements(fields.size());
-                fields.add(!everQuoted && value.equals(options.nullText()) ? null : value);
-                field.setLength(0);
-                everQuoted = false;
-            } else {
-                field.append(c);
-            }
-        }
-        return fields;
+    private static QuorateException hinted(QuorateException error, @Nullable String hint) {
+        return hint == null || error.hint() != null ? error : error.withHint(hint);
     }
 
     private static QuorateException bad(String message) {

@@ -41,7 +41,7 @@ public final class CopyEncoder {
             }
         }
         line.append('\n');
-        return ByteSlice.utf8(line.toString());
+        return options.encoding().encode(line.toString());
     }
 
     private void text(String field) {

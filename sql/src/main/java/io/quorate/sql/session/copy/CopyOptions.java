@@ -4,9 +4,11 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.Option.Value;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// How rows are written.
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param matchHeader whether the first line must name the columns
 /// @param freeze accepted for PostgreSQL's scripts; it has no effect
 /// @param forceQuote columns whose values csv always quotes; null for all
+/// @param forceNull columns in which the null text is NULL also when quoted
+/// @param forceNotNull columns in which it is a value also when not quoted
 public record CopyOptions(
         boolean binary,
         boolean csv,
@@ -25,11 +29,14 @@ public record CopyOptions(
         char quote,
         char escape,
         boolean freeze,
-        @Nullable List<String> forceQuote) {
+        @Nullable List<String> forceQuote,
+        List<String> forceNull,
+        List<String> forceNotNull,
+        CopyEncoding encoding) {
 
     /// Reads the options of a statement; SYNTAX_ERROR, INVALID_PARAMETER_VALUE or
     /// FEATURE_NOT_SUPPORTED for what is no option, no value, or not carried out.
-    public static CopyOptions of(List<Option> options) {
+    public static CopyOptions of(List<Option> options, boolean from) {
         String format = format(options);
         boolean binary = format.equals("binary");
         boolean csv = format.equals("csv");
@@ -40,9 +47,19 @@ public record CopyOptions(
         boolean freeze = false;
         String quote = "\"";
         String escape = null;
-        List<String> forceQuote = new ArrayList<>();
+        List<String> forceQuote = List.of();
         boolean forceAll = false;
+        List<String> forceNull = List.of();
+        List<String> forceNotNull = List.of();
+        CopyEncoding encoding = CopyEncoding.UTF8;
+        Set<String> given = new HashSet<>();
         for (Option option : options) {
+            if (!given.add(option.name())) {
+                throw new QuorateException(
+                                ErrorCode.SYNTAX_ERROR, "conflicting or redundant options")
+                        .withPosition(option.position());
+            }
+            checkApplies(option, csv, from);
             if (binary) {
                 refuseInBinary(option);
             }
@@ -59,20 +76,13 @@ public record CopyOptions(
                 case "freeze" -> freeze = option.flag();
                 case "quote" -> quote = option.text();
                 case "escape" -> escape = option.text();
-                case "encoding" -> checkEncoding(option);
+                case "encoding" -> encoding = CopyEncoding.of(option);
                 case "force_quote" -> {
                     forceAll = option.value() instanceof Value.Star;
-                    if (option.value() instanceof Value.Items items) {
-                        forceQuote.addAll(items.items());
-                    }
+                    forceQuote = forceAll ? List.of() : names(option);
                 }
-                case "force_null", "force_not_null" ->
-                        throw new QuorateException(
-                                        ErrorCode.FEATURE_NOT_SUPPORTED,
-                                        "COPY option \""
-                                                + option.name()
-                                                + "\" is not supported yet")
-                                .withPosition(option.position());
+                case "force_null" -> forceNull = names(option);
+                case "force_not_null" -> forceNotNull = names(option);
                 default ->
                         throw new QuorateException(
                                         ErrorCode.SYNTAX_ERROR,
@@ -81,18 +91,22 @@ public record CopyOptions(
             }
         }
         return new CopyOptions(
-                binary,
-                csv,
-                single(delimiter, "COPY delimiter must be a single one-byte character"),
-                nullText,
-                header,
-                matchHeader,
-                single(quote, "COPY quote must be a single one-byte character"),
-                single(
-                        escape == null ? quote : escape,
-                        "COPY escape must be a single one-byte character"),
-                freeze,
-                forceAll ? null : List.copyOf(forceQuote));
+                        binary,
+                        csv,
+                        single(delimiter, "COPY delimiter must be a single one-byte character"),
+                        nullText,
+                        header,
+                        matchHeader,
+                        single(quote, "COPY quote must be a single one-byte character"),
+                        single(
+                                escape == null ? quote : escape,
+                                "COPY escape must be a single one-byte character"),
+                        freeze,
+                        forceAll ? null : forceQuote,
+                        forceNull,
+                        forceNotNull,
+                        encoding)
+                .requireUnambiguous();
     }
 
     private static boolean isMatch(Option option) {
@@ -133,19 +147,87 @@ public record CopyOptions(
         }
     }
 
-    private static void checkEncoding(Option option) {
-        String name = option.text().replace("-", "").toUpperCase(Locale.ROOT);
-        if (!name.equals("UTF8")) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "COPY in encoding \"" + option.text() + "\" is not supported")
-                    .withPosition(option.position());
+    private static void checkApplies(Option option, boolean csv, boolean from) {
+        String name = option.name();
+        boolean isForce = List.of("force_quote", "force_null", "force_not_null").contains(name);
+        if (!csv && (isForce || name.equals("quote") || name.equals("escape"))) {
+            throw unsupported("COPY " + name.replace('_', ' ') + " available only in CSV mode");
         }
+        if (isForce && from == name.equals("force_quote")) {
+            throw unsupported(
+                    "COPY "
+                            + name.replace('_', ' ')
+                            + " only available using COPY "
+                            + (from ? "TO" : "FROM"));
+        }
+    }
+
+    private static List<String> names(Option option) {
+        if (option.value() instanceof Value.Items items) {
+            return items.items();
+        }
+        throw invalid("argument to option \"" + option.name() + "\" must be a list of column names")
+                .withPosition(option.position());
+    }
+
+    /// Refuses characters with which written data could not be read back.
+    private CopyOptions requireUnambiguous() {
+        if (delimiter == '\n' || delimiter == '\r') {
+            throw invalid("COPY delimiter cannot be newline or carriage return");
+        }
+        if (nullText.contains("\n") || nullText.contains("\r")) {
+            throw invalid("COPY null representation cannot use newline or carriage return");
+        }
+        if (!csv && String.valueOf(delimiter).matches("[\\\\.a-z0-9]")) {
+            throw invalid("COPY delimiter cannot be \"" + delimiter + "\"");
+        }
+        if (csv && delimiter == quote) {
+            throw invalid("COPY delimiter and quote must be different");
+        }
+        if (nullText.indexOf(delimiter) >= 0) {
+            throw unsupported("COPY delimiter must not appear in the NULL specification");
+        }
+        if (csv && nullText.indexOf(quote) >= 0) {
+            throw unsupported("CSV quote character must not appear in the NULL specification");
+        }
+        return this;
+    }
+
+    /// Checks that the FORCE options name only copied columns.
+    ///
+    /// @param exists whether the table or query has a column of the name
+    public void requireColumns(List<String> copied, Predicate<String> exists) {
+        requireColumns("FORCE_QUOTE", forceQuote == null ? List.of() : forceQuote, copied, exists);
+        requireColumns("FORCE_NOT_NULL", forceNotNull, copied, exists);
+        requireColumns("FORCE_NULL", forceNull, copied, exists);
+    }
+
+    private static void requireColumns(
+            String option, List<String> named, List<String> copied, Predicate<String> exists) {
+        for (String name : named) {
+            if (!copied.contains(name)) {
+                throw exists.test(name)
+                        ? new QuorateException(
+                                ErrorCode.INVALID_COLUMN_REFERENCE,
+                                option + " column \"" + name + "\" not referenced by COPY")
+                        : new QuorateException(
+                                ErrorCode.UNDEFINED_COLUMN,
+                                "column \"" + name + "\" does not exist");
+            }
+        }
+    }
+
+    private static QuorateException invalid(String message) {
+        return new QuorateException(ErrorCode.INVALID_PARAMETER_VALUE, message);
+    }
+
+    private static QuorateException unsupported(String message) {
+        return new QuorateException(ErrorCode.FEATURE_NOT_SUPPORTED, message);
     }
 
     private static char single(String text, String message) {
         if (text.length() != 1 || text.charAt(0) > 127) {
-            throw new QuorateException(ErrorCode.FEATURE_NOT_SUPPORTED, message);
+            throw unsupported(message);
         }
         return text.charAt(0);
     }

@@ -3,6 +3,8 @@ package io.quorate.sql.session.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.parse.ast.Option;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -12,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyDecoderTest {
-    private static final String CHARACTERS = "ab\té,\\N\"\n\r";
+    private static final String CHARACTERS = "abé\\N\"\n\r";
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -39,8 +41,8 @@ class CopyDecoderTest {
 
     @Test
     void escapedLineEndsEndNoLine() {
-        assertThat(decode(false, List.of(ByteSlice.utf8("a\\\nb\tc\nd\r\n"))))
-                .containsExactly(List.of("a\nb", "c"), List.of("d"));
+        assertThat(decode(false, List.of(ByteSlice.utf8("a\\\nb\nd\r\n"))))
+                .containsExactly(List.of("a\nb"), List.of("d"));
     }
 
     private static String text(Random random) {
@@ -58,20 +60,18 @@ class CopyDecoderTest {
     private static List<List<@Nullable String>> decode(boolean csv, List<ByteSlice> pieces) {
         List<List<@Nullable String>> rows = new ArrayList<>();
         CopyOptions options =
-                new CopyOptions(
-                        false,
-                        csv,
-                        csv ? ',' : '\t',
-                        csv ? "" : "\\N",
-                        false,
-                        false,
-                        '"',
-                        '"',
-                        false,
-                        List.of());
-        CopyDecoder decoder = new CopyDecoder(options, List.of(), rows::add);
-        pieces.forEach(decoder::data);
-        decoder.finish();
+                CopyOptions.of(
+                        List.of(
+                                new Option(
+                                        "format", new Option.Value.Text(csv ? "csv" : "text"), 0)),
+                        true);
+        CopyDecoder decoder = new CopyDecoder(options, "t", List.of("a"), rows::add);
+        try {
+            pieces.forEach(decoder::data);
+            decoder.finish();
+        } catch (QuorateException refused) {
+            rows.add(List.of(refused.message(), refused.context()));
+        }
         return rows;
     }
 }

@@ -1,0 +1,61 @@
+package io.quorate.sql.session.copy;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.print.Identifiers;
+import java.util.List;
+import java.util.StringJoiner;
+
+/// Turns the WHERE clause of COPY FROM into a query over one row, whose values are its parameters.
+public final class CopyFilter {
+    private CopyFilter() {}
+
+    /// The query returns a row if the input row is to be inserted.
+    public static Query query(
+            Expression condition, TableDescriptor table, List<ColumnDescriptor> columns) {
+        Trees.walk(condition, node -> check(node, table, columns));
+        StringJoiner values = new StringJoiner(", ");
+        for (int i = 0; i < columns.size(); i++) {
+            values.add("$" + (i + 1) + " AS " + Identifiers.quote(columns.get(i).name()));
+        }
+        String sql =
+                "SELECT FROM (SELECT %s) AS %s WHERE NULL"
+                        .formatted(values, Identifiers.quote(table.name()));
+        return Trees.rewrite(
+                (Query) Parser.parseStatement(sql),
+                node -> node instanceof Expression.NullLiteral ? condition : node);
+    }
+
+    private static void check(Node node, TableDescriptor table, List<ColumnDescriptor> columns) {
+        if (node instanceof Query) {
+            throw unsupported("cannot use subquery in COPY FROM WHERE condition", node);
+        }
+        if (node instanceof Expression.Parameter parameter) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_PARAMETER,
+                            "there is no parameter $" + parameter.number())
+                    .withPosition(node.position());
+        }
+        if (node instanceof Expression.ColumnReference reference) {
+            ColumnDescriptor column = table.column(reference.parts().getLast());
+            if (column != null && !columns.contains(column)) {
+                throw unsupported(
+                        "COPY FROM WHERE cannot use column \"%s\", which is not copied"
+                                .formatted(column.name()),
+                        node);
+            }
+        }
+    }
+
+    private static QuorateException unsupported(String message, Node node) {
+        return new QuorateException(ErrorCode.FEATURE_NOT_SUPPORTED, message)
+                .withPosition(node.position());
+    }
+}
