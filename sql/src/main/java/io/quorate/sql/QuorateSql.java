@@ -148,7 +148,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         this.env = env;
         this.meta = meta;
         Functions functions = Functions.builtin();
-        SystemCatalog system = new SystemCatalog(env.metrics(), functions, DATABASE, SUPERUSER);
+        SystemCatalog system = new SystemCatalog(env.metrics(), functions, SUPERUSER);
         schemas =
                 new SchemaManager(
                         env, transactions, oracle, meta, new CatalogStore(system.views()));
@@ -273,6 +273,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                     "role \"" + user + "\" does not exist");
         }
         DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
+        DatabaseAccess.requireRoom(target, schemas.catalog(), user, services.sessions());
         upgrade.runOnce(
                 schemas,
                 () -> newSession(SUPERUSER, DatabaseDescriptor.FIRST_OID, Map.of(), client));

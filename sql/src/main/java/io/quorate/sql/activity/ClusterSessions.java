@@ -79,6 +79,11 @@ public final class ClusterSessions {
         return all;
     }
 
+    /// Those that are connected to a database, on all nodes that answer.
+    public List<SessionActivity> in(long database) {
+        return all().stream().filter(session -> session.database() == database).toList();
+    }
+
     /// As [Own#cancel]. Throws CONNECTION_FAILURE where the session's node does not answer.
     public boolean cancel(int processId) {
         return tell(processId, new SessionWire.Request.Cancel(processId));

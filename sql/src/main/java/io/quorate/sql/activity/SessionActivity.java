@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a session does. Times are microseconds since 2000-01-01 UTC; 0 where there is nothing yet.
 ///
+/// @param database its oid
 /// @param address of the client, as numbers; null where it is unknown
 /// @param transactionMicros when the running transaction began
 /// @param queryMicros when the last statement began
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query the running statement, or the last one; only its beginning where it is long
 public record SessionActivity(
         int processId,
+        long database,
         String user,
         String application,
         @Nullable String address,

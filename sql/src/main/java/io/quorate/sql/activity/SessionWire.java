@@ -84,6 +84,7 @@ final class SessionWire {
             out.putVarInt(reply.sessions().size());
             for (SessionActivity session : reply.sessions()) {
                 out.putInt(session.processId());
+                out.putVarLong(session.database());
                 out.putString(session.user());
                 out.putString(session.application());
                 out.putString(session.address() == null ? "" : session.address());
@@ -111,12 +112,14 @@ final class SessionWire {
             List<SessionActivity> sessions = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
                 int processId = in.getInt();
+                long database = in.getVarLong();
                 String user = in.getString();
                 String application = in.getString();
                 String address = in.getString();
                 sessions.add(
                         new SessionActivity(
                                 processId,
+                                database,
                                 user,
                                 application,
                                 address.isEmpty() ? null : address,

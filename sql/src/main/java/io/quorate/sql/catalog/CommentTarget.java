@@ -34,6 +34,11 @@ public record CommentTarget(long classOid, long objectOid, int subId)
                     .thenComparingLong(CommentTarget::objectOid)
                     .thenComparingInt(CommentTarget::subId);
 
+    /// Whether such an object has a comment from the start. An empty stored one hides that.
+    public boolean hasInitialComment() {
+        return classOid == EXTENSION || (classOid == NAMESPACE && objectOid == Schema.PUBLIC_OID);
+    }
+
     /// Whether the object belongs to the cluster, not to a database.
     public boolean isShared() {
         return classOid == DATABASE || classOid == ROLE;

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param connectionLimit in the whole cluster; -1 for none
 /// @param settings the defaults of new sessions, in the order in which they were set
+/// @param hasInitialPublic whether the schema `public` that it began with, which is not stored, is still there
 public record DatabaseDescriptor(
         long oid,
         String name,
@@ -18,7 +19,8 @@ public record DatabaseDescriptor(
         boolean allowsConnections,
         boolean isTemplate,
         Map<String, String> settings,
-        List<Extension> extensions) {
+        List<Extension> extensions,
+        boolean hasInitialPublic) {
     /// The database that a cluster begins with, named `quorate` unless it was renamed.
     public static final long FIRST_OID = 5;
 
@@ -49,7 +51,7 @@ public record DatabaseDescriptor(
     private static DatabaseDescriptor initial(
             long oid, String name, boolean allowsConnections, boolean isTemplate) {
         return new DatabaseDescriptor(
-                oid, name, -1, allowsConnections, isTemplate, Map.of(), List.of(PLPGSQL));
+                oid, name, -1, allowsConnections, isTemplate, Map.of(), List.of(PLPGSQL), true);
     }
 
     public @Nullable Extension extension(String wanted) {
@@ -64,7 +66,8 @@ public record DatabaseDescriptor(
     }
 
     public DatabaseDescriptor withOptions(int limit, boolean allows, boolean template) {
-        return new DatabaseDescriptor(oid, name, limit, allows, template, settings, extensions);
+        return new DatabaseDescriptor(
+                oid, name, limit, allows, template, settings, extensions, hasInitialPublic);
     }
 
     public DatabaseDescriptor withSettings(Map<String, String> newSettings) {
@@ -73,5 +76,15 @@ public record DatabaseDescriptor(
 
     public DatabaseDescriptor withExtensions(List<Extension> newExtensions) {
         return RecordCopy.of(this).set(DatabaseDescriptor::extensions).to(newExtensions).build();
+    }
+
+    public DatabaseDescriptor withoutInitialPublic() {
+        return RecordCopy.of(this).set(DatabaseDescriptor::hasInitialPublic).to(false).build();
+    }
+
+    /// A new database with this one as its template: as in PostgreSQL, without its options and settings.
+    public DatabaseDescriptor copyAs(long newOid, String newName) {
+        return new DatabaseDescriptor(
+                newOid, newName, -1, true, false, Map.of(), extensions, hasInitialPublic);
     }
 }

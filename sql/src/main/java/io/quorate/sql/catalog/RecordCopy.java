@@ -7,6 +7,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,14 @@ final class RecordCopy<R extends Record> {
             values[position] = value;
             return this;
         };
+    }
+
+    /// Changes every component, given its name and value.
+    RecordCopy<R> map(BiFunction<String, @Nullable Object, @Nullable Object> change) {
+        for (int i = 0; i < values.length; i++) {
+            values[i] = change.apply(layout.accessors().get(i).getName(), values[i]);
+        }
+        return this;
     }
 
     /// Calls the canonical constructor, and throws what that throws.

@@ -23,7 +23,7 @@ public final class Schema {
     public static final long PUBLIC_OID = 2200;
 
     private static final Set<String> OWN_NAMESPACES =
-            Set.of(PUBLIC, PG_CATALOG, "information_schema", "pg_toast", "quorate_internal");
+            Set.of(PG_CATALOG, "information_schema", "pg_toast", "quorate_internal");
 
     private final Catalog catalog;
     private final long databaseOid;
@@ -69,6 +69,10 @@ public final class Schema {
         this.databaseOid = databaseOid;
         this.objects = objects;
         this.systemViews = catalog.systemViews();
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        if (database != null && database.hasInitialPublic()) {
+            namespacesByName.put(PUBLIC, new NamespaceDescriptor(PUBLIC_OID, PUBLIC));
+        }
         String temporary = null;
         for (NamespaceDescriptor namespace : objects.namespaces().values()) {
             namespacesByName.put(namespace.name(), namespace);
@@ -209,14 +213,14 @@ public final class Schema {
         return OWN_NAMESPACES.contains(name) || namespacesByName.containsKey(name);
     }
 
-    /// The schema of that name that a user made; null if there is none.
+    /// The schema of that name, unless it is one of the system; null if there is none.
     public @Nullable NamespaceDescriptor namespace(String name) {
         return namespacesByName.get(name);
     }
 
-    /// Those that users made, in order of oid.
+    /// `public` and those that users made, in order of oid.
     public Collection<NamespaceDescriptor> namespaces() {
-        return objects.namespaces().values();
+        return namespacesByName.values();
     }
 
     /// The user's type of that name.

@@ -187,14 +187,19 @@ public record SchemaObjects(
     /// Whether a comment's target is among them.
     public boolean has(CommentTarget target) {
         long oid = target.objectOid();
+        if (target.classOid() == CommentTarget.EXTENSION) {
+            // Extensions are part of the database's descriptor; DROP EXTENSION removes the comment.
+            return true;
+        }
+        if (target.classOid() == CommentTarget.TYPE) {
+            return types.containsKey(oid);
+        }
         if (target.classOid() == CommentTarget.NAMESPACE) {
             return oid == Schema.PUBLIC_OID || namespaces.containsKey(oid);
         }
         TableDescriptor table = tables.get(oid);
         if (target.subId() > 0) {
-            return table != null
-                    ? table.positionOf(target.subId()) >= 0
-                    : views.containsKey(oid) && target.subId() <= views.get(oid).columns().size();
+            return hasColumn(oid, target.subId());
         }
         boolean isRelation = target.classOid() == CommentTarget.RELATION;
         if (isRelation && (table != null || sequences.containsKey(oid) || views.containsKey(oid))) {
@@ -209,7 +214,30 @@ public record SchemaObjects(
                 return true;
             }
         }
-        return false;
+        return !isRelation
+                && types.values().stream()
+                        .anyMatch(type ->
+                                type instanceof TypeDescriptor.DomainType domain
+                                        && domain.checks().stream()
+                                                .anyMatch(check -> check.oid() == oid));
+    }
+
+    private boolean hasColumn(long relation, int number) {
+        TableDescriptor table = tables.get(relation);
+        if (table != null) {
+            return table.positionOf(number) >= 0;
+        }
+        ViewDescriptor view = views.get(relation);
+        if (view != null) {
+            return number <= view.columns().size();
+        }
+        for (TypeDescriptor type : types.values()) {
+            if (type instanceof TypeDescriptor.CompositeType composite
+                    && composite.relationOid() == relation) {
+                return composite.fields().stream().anyMatch(field -> field.number() == number);
+            }
+        }
+        return has(new CommentTarget(CommentTarget.RELATION, relation, 0));
     }
 
     private static <K extends Comparable<K>, V> Map<K, V> with(Map<K, V> all, K key, V value) {

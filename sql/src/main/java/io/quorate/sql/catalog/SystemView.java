@@ -39,12 +39,12 @@ public record SystemView(
     /// @param nowMicros when the transaction began; microseconds since 2000-01-01 UTC
     public record SystemContext(
             Schema schema,
-            String database,
             String user,
             Supplier<List<Setting>> settings,
             Supplier<List<PreparedStatement>> prepared,
             Supplier<List<OpenCursor>> cursors,
             Supplier<List<SessionActivity>> sessions,
+            Function<SequenceDescriptor, SequencePosition> positions,
             long nowMicros,
             Supplier<List<String>> searchPath,
             Supplier<SessionFormat> format) {}

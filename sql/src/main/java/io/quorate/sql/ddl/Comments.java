@@ -13,13 +13,17 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +38,8 @@ final class Comments {
         CommentTarget target = target(statement, schema, session);
         String text = statement.comment();
         // PostgreSQL, too, takes an empty comment for none.
-        changes.comment(target, text == null || text.isEmpty() ? null : text);
+        String none = target.hasInitialComment() ? "" : null;
+        changes.comment(target, text == null || text.isEmpty() ? none : text);
     }
 
     private static CommentTarget target(
@@ -49,6 +54,22 @@ final class Comments {
             case COLUMN -> column(name, schema, session);
             case CONSTRAINT -> constraint(name, schema, session);
             case SCHEMA -> namespace(name, schema);
+            case TYPE, DOMAIN ->
+                    new CommentTarget(
+                            CommentTarget.TYPE,
+                            type(statement.kind(), name, schema, session).oid(),
+                            0);
+            case DOMAIN_CONSTRAINT -> domainConstraint(name, schema, session);
+            case EXTENSION ->
+                    new CommentTarget(
+                            CommentTarget.EXTENSION,
+                            Extensions.require(name.last(), schema).oid(),
+                            0);
+            case DATABASE ->
+                    new CommentTarget(
+                            CommentTarget.DATABASE,
+                            schema.catalog().requireDatabase(name.last()).oid(),
+                            0);
             default ->
                     throw DdlErrors.unsupported(
                             "COMMENT ON " + statement.kind().sql(), statement.position());
@@ -57,11 +78,43 @@ final class Comments {
 
     private static CommentTarget namespace(QualifiedName name, Schema schema) {
         NamespaceDescriptor namespace = schema.namespace(name.last());
-        if (namespace == null && !name.last().equals(Schema.PUBLIC)) {
+        if (namespace == null) {
             throw DdlErrors.missingSchema(name.last());
         }
-        long oid = namespace == null ? Schema.PUBLIC_OID : namespace.oid();
-        return new CommentTarget(CommentTarget.NAMESPACE, oid, 0);
+        return new CommentTarget(CommentTarget.NAMESPACE, namespace.oid(), 0);
+    }
+
+    private static TypeDescriptor type(
+            ObjectKind kind, QualifiedName name, Schema schema, DdlSession session) {
+        TypeDescriptor type = UserTypes.find(name, schema, session);
+        if (type == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "type \"" + String.join(".", name.parts()) + "\" does not exist");
+        }
+        if (kind == ObjectKind.DOMAIN && !(type instanceof TypeDescriptor.DomainType)) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a domain");
+        }
+        return type;
+    }
+
+    private static CommentTarget domainConstraint(
+            QualifiedName name, Schema schema, DdlSession session) {
+        QualifiedName owner = new QualifiedName(name.qualifier(), name.position());
+        var domain = (TypeDescriptor.DomainType) type(ObjectKind.DOMAIN, owner, schema, session);
+        for (CheckDescriptor check : domain.checks()) {
+            if (check.name().equals(name.last())) {
+                return new CommentTarget(CommentTarget.CONSTRAINT, check.oid(), 0);
+            }
+        }
+        throw new QuorateException(
+                ErrorCode.UNDEFINED_OBJECT,
+                "constraint \""
+                        + name.last()
+                        + "\" for domain "
+                        + domain.name()
+                        + " does not exist");
     }
 
     private static long relationOid(
@@ -110,6 +163,19 @@ final class Comments {
 
     /// The last part of the name is the column.
     private static CommentTarget column(QualifiedName name, Schema schema, DdlSession session) {
+        if (!name.qualifier().isEmpty()
+                && UserTypes.find(
+                                new QualifiedName(name.qualifier(), name.position()),
+                                schema,
+                                session)
+                        instanceof TypeDescriptor.CompositeType composite) {
+            for (SqlType.Field field : composite.fields()) {
+                if (field.name().equals(name.last())) {
+                    return new CommentTarget(
+                            CommentTarget.RELATION, composite.relationOid(), field.number());
+                }
+            }
+        }
         Relation relation = owner(name, schema, session);
         refuseSystem(relation);
         int number = numberOf(relation, name.last());

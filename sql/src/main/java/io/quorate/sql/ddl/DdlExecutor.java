@@ -6,6 +6,7 @@ import io.quorate.region.api.RegionClient;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -28,6 +29,7 @@ import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionChanges;
 import io.quorate.sql.ddl.table.SequenceBuilder;
+import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
 import io.quorate.sql.ddl.table.TableBuilder;
 import io.quorate.sql.ddl.table.TableChanges;
@@ -405,6 +407,11 @@ public final class DdlExecutor {
                 "this form of ALTER " + statement.kind().sql(), statement.position());
     }
 
+    /// Gives an object, of any kind, to a role.
+    public void changeOwner(long object, Name owner, DdlSession session) {
+        grants.changeOwner(object, owner, session);
+    }
+
     public void comment(ObjectStatement.CommentOn statement, DdlSession session) {
         Comments.comment(statement, session);
     }
@@ -444,7 +451,7 @@ public final class DdlExecutor {
             }
             throw new QuorateException(ErrorCode.DUPLICATE_TABLE, message);
         }
-        changes.put(
+        SequenceDescriptor sequence =
                 SequenceBuilder.build(
                         meta.allocateIds(1),
                         schemaName,
@@ -452,7 +459,8 @@ public final class DdlExecutor {
                         SqlType.INT8,
                         statement.options(),
                         0,
-                        0));
+                        0);
+        changes.put(new SequenceChanges(session).withOwner(sequence, statement.options()));
     }
 
     public void drop(ObjectStatement.Drop statement, DdlSession session) {
@@ -460,9 +468,7 @@ public final class DdlExecutor {
     }
 
     public void truncate(ObjectStatement.Truncate statement, DdlSession session) {
-        if (statement.restartIdentity()) {
-            throw DdlErrors.unsupported("RESTART IDENTITY", statement.position());
-        }
+
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
             if (Relations.find(reference.name(), session) instanceof TablePart part) {
@@ -484,6 +490,9 @@ public final class DdlExecutor {
             TableDescriptor table = changes.open().table(target.oid());
             if (table != null) {
                 changes.empty(table, meta.allocateIds(1));
+                if (statement.restartIdentity()) {
+                    new SequenceChanges(session).restartOwnedBy(table);
+                }
             }
         }
     }

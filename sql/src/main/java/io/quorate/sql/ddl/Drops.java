@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -14,6 +15,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -30,6 +32,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,6 +52,7 @@ final class Drops {
     private final Map<Long, SequenceDescriptor> sequences = new LinkedHashMap<>();
     private final List<NamespaceDescriptor> namespaces = new ArrayList<>();
     private final Map<Long, TypeDescriptor> types = new LinkedHashMap<>();
+    private final Set<DatabaseDescriptor.Extension> extensions = new LinkedHashSet<>();
     private final List<ColumnOf> columns = new ArrayList<>();
     private final Dependents dependents;
 
@@ -72,6 +76,7 @@ final class Drops {
                         case SEQUENCE -> findSequence(name);
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
+                        case EXTENSION -> findExtension(name.last());
                         case FUNCTION, TRIGGER -> false;
                         default ->
                                 throw DdlErrors.unsupported(
@@ -86,9 +91,18 @@ final class Drops {
                 || !views.isEmpty()
                 || !sequences.isEmpty()
                 || !namespaces.isEmpty()
+                || !extensions.isEmpty()
                 || !types.isEmpty()) {
             dropFound();
         }
+    }
+
+    private boolean findExtension(String name) {
+        DatabaseDescriptor.Extension extension = changes.known().database().extension(name);
+        if (extension != null) {
+            extensions.add(extension);
+        }
+        return extension != null;
     }
 
     private boolean findType(QualifiedName name) {
@@ -160,9 +174,7 @@ final class Drops {
             namespaces.add(namespace);
             return true;
         }
-        if (name.equals(Schema.PUBLIC)) {
-            throw DdlErrors.unsupported("dropping schema public", statement.position());
-        }
+
         if (schema.hasNamespace(name)) {
             throw new QuorateException(
                     ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -221,6 +233,12 @@ final class Drops {
                 contents.put(sequence.oid(), () -> dependents.add(described(sequence), on));
             }
         }
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            if (extension.namespace() == namespace.oid() && extensions.add(extension)) {
+                contents.put(
+                        extension.oid(), () -> dependents.add("extension " + extension.name(), on));
+            }
+        }
         contents.keySet().forEach(dependents::going);
         contents.values().forEach(Runnable::run);
         dependents.addUsers(namespace.oid(), 0, on);
@@ -272,6 +290,7 @@ final class Drops {
         sequences
                 .values()
                 .forEach(sequence -> dependents.addUsers(sequence.oid(), 0, described(sequence)));
+        extensions.forEach(each -> dependents.addUsers(each.oid(), 0, "extension " + each.name()));
         dependents.judge(what(), statement.cascade());
         tables.values().forEach(table -> session.refusePending(table, "DROP TABLE"));
         List<TableDescriptor> referring = new ArrayList<>(dependents.tables());
@@ -300,7 +319,8 @@ final class Drops {
             }
         }
         types.values().forEach(changes::remove);
-        namespaces.forEach(changes::remove);
+        extensions.forEach(extension -> Extensions.remove(extension, changes));
+        namespaces.forEach(namespace -> Namespaces.remove(namespace, changes));
     }
 
     private void addDependents(TableDescriptor table, Schema schema) {
@@ -338,6 +358,9 @@ final class Drops {
         }
         if (!namespaces.isEmpty()) {
             return "schema " + namespaces.getFirst().name();
+        }
+        if (!extensions.isEmpty()) {
+            return "extension " + extensions.iterator().next().name();
         }
         if (!types.isEmpty()) {
             TypeDescriptor type = types.values().iterator().next();

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Relation;
@@ -100,7 +101,30 @@ final class Namespaces {
         locked.types().stream()
                 .filter(each -> each.schema().equals(from))
                 .forEach(each -> changes.put(each.withName(to, each.name())));
+        forgetInitialPublic(found, changes);
         changes.put(new NamespaceDescriptor(found.oid(), to));
+    }
+
+    /// Removes a schema whose contents are gone.
+    static void remove(NamespaceDescriptor namespace, SchemaTransaction changes) {
+        long oid = namespace.oid();
+        if (oid == Schema.PUBLIC_OID) {
+            // These never count as orphans, since this schema need not be stored.
+            changes.comment(new CommentTarget(CommentTarget.NAMESPACE, oid, 0), null);
+            changes.changeIn(
+                    changes.known().databaseOid(),
+                    out -> out.removeRights(oid),
+                    objects -> objects.withoutRights(oid));
+        }
+        forgetInitialPublic(namespace, changes);
+        changes.remove(namespace);
+    }
+
+    private static void forgetInitialPublic(
+            NamespaceDescriptor namespace, SchemaTransaction changes) {
+        if (namespace.oid() == Schema.PUBLIC_OID) {
+            changes.put(changes.open().database().withoutInitialPublic());
+        }
     }
 
     /// The tables that are in a schema or have a partition there.

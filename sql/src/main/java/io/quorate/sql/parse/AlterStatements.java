@@ -272,9 +272,14 @@ final class AlterStatements {
         if (tokens.at("reset")) {
             return grammar.roles.alterSetting(null, name, position);
         }
+        if (tokens.atAny("set", "refresh")) {
+            return grammar.statements.unsupported(
+                    "alter database " + tokens.next().text(), position);
+        }
         AlterAction action = actions.common();
         if (action == null) {
-            return grammar.statements.unsupported("alter database", position);
+            return new ObjectStatement.AlterDatabase(
+                    name, grammar.objects.databaseOptions(), position);
         }
         return new ObjectStatement.AlterObject(
                 ObjectKind.DATABASE,

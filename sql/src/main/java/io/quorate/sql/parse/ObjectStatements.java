@@ -291,7 +291,10 @@ final class ObjectStatements {
 
     private Statement createDatabase(int position) {
         tokens.expect("database");
-        Name name = tokens.name();
+        return new ObjectStatement.CreateDatabase(tokens.name(), databaseOptions(), position);
+    }
+
+    List<Option> databaseOptions() {
         tokens.accept("with");
         List<Option> options = new ArrayList<>();
         while (tokens.peek().isLabel()) {
@@ -301,10 +304,12 @@ final class ObjectStatements {
                             ? "connection_limit"
                             : tokens.label().text();
             tokens.accept("=");
-            String value = tokens.accept("default") ? "default" : grammar.options.scalar();
-            options.add(Options.text(option, value, at));
+            options.add(
+                    tokens.accept("default")
+                            ? Options.word(option, at)
+                            : Options.text(option, grammar.options.scalar(), at));
         }
-        return new ObjectStatement.CreateDatabase(name, options, position);
+        return options;
     }
 
     private Statement dropDatabase(int position) {

@@ -36,6 +36,9 @@ final class Allocator {
     /// How many values after `position` are logged.
     private long logged;
 
+    /// By which `logged` counts; ALTER SEQUENCE may change it.
+    private @Nullable Progression loggedBy;
+
     private int ahead = AHEAD_MIN;
     private long loggedNanos;
     private long confirmedNanos;
@@ -72,11 +75,15 @@ final class Allocator {
         return owner.epoch();
     }
 
+    Counter position() {
+        return position;
+    }
+
     /// Up to `count` values; null if ownership was lost.
     @Nullable ValueRange draw(Progression progression, long count) {
         ValueRange range = progression.after(position, count);
         long now = env.clock().nanos();
-        if (range.count() > logged) {
+        if (range.count() > logged || !progression.equals(loggedBy)) {
             ahead = now - loggedNanos < BUSY_NANOS ? Math.min(2 * ahead, AHEAD_MAX) : AHEAD_MIN;
             if (!log(progression, Math.max(ahead, range.count()))) {
                 return null;
@@ -123,6 +130,7 @@ final class Allocator {
         }
         stored = wanted;
         logged = range.count();
+        loggedBy = progression;
         confirmedNanos = began;
         loggedNanos = env.clock().nanos();
         return true;

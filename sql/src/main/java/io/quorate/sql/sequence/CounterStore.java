@@ -29,7 +29,7 @@ public final class CounterStore {
         this.transactions = transactions;
     }
 
-    /// Deletes the counter of a sequence whose DROP has committed.
+    /// Deletes a counter that no committed sequence has any more.
     public void delete(long oid) {
         while (!compareAndSet(oid, read(oid).counter(), null)) {
             Cancellation.check();
@@ -60,7 +60,7 @@ public final class CounterStore {
                 if (wanted == null) {
                     transaction.delete(key(oid));
                 } else {
-                    transaction.put(key(oid), wanted.encode());
+                    put(transaction, oid, wanted);
                 }
                 transaction.commit(Timestamp.MAX);
                 return true;
@@ -81,6 +81,10 @@ public final class CounterStore {
                 transaction.rollback();
             }
         }
+    }
+
+    static void put(Transaction transaction, long oid, Counter counter) {
+        transaction.put(key(oid), counter.encode());
     }
 
     private static @Nullable Counter get(Transaction transaction, long oid) {

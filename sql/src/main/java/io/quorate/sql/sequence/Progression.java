@@ -3,10 +3,12 @@ package io.quorate.sql.sequence;
 import io.quorate.sql.catalog.SequenceDescriptor;
 
 /// The arithmetic of a sequence.
+///
+/// @param start the first value of a counter that was never used
 record Progression(long start, long increment, long minimum, long maximum, boolean cycles) {
     static Progression of(SequenceDescriptor sequence) {
         return new Progression(
-                sequence.start(),
+                sequence.first(),
                 sequence.increment(),
                 sequence.minimum(),
                 sequence.maximum(),

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 /// session, and another session's `setval` does not affect them.
 public final class SequenceCache {
     private final Sequences sequences;
-    private final Map<Long, ValueRange> cached = new TreeMap<>();
+    private final Map<Long, Batch> cached = new TreeMap<>();
+
+    /// @param sequence as it was when the values were drawn; ALTER SEQUENCE discards them
+    private record Batch(SequenceDescriptor sequence, ValueRange values) {}
 
     public SequenceCache(Sequences sequences) {
         this.sequences = sequences;
@@ -18,10 +21,11 @@ public final class SequenceCache {
 
     /// `nextval`; SEQUENCE_LIMIT_EXCEEDED if no value is left.
     public long next(SequenceDescriptor sequence) {
-        ValueRange values = cached.remove(sequence.oid());
-        if (values == null) {
-            values = sequences.draw(sequence);
-        }
+        Batch batch = cached.remove(sequence.oid());
+        ValueRange values =
+                batch != null && batch.sequence().equals(sequence)
+                        ? batch.values()
+                        : sequences.draw(sequence);
         if (values.count() == 0) {
             boolean up = sequence.increment() > 0;
             throw new QuorateException(
@@ -35,7 +39,10 @@ public final class SequenceCache {
         if (values.count() > 1) {
             cached.put(
                     sequence.oid(),
-                    new ValueRange(values.first() + sequence.increment(), values.count() - 1));
+                    new Batch(
+                            sequence,
+                            new ValueRange(
+                                    values.first() + sequence.increment(), values.count() - 1)));
         }
         return values.first();
     }

@@ -8,6 +8,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -73,19 +75,54 @@ public final class Sequences {
                 });
     }
 
+    /// The exact position, which only an owner knows: it is made to give up the sequence.
+    public SequencePosition position(SequenceDescriptor sequence) {
+        Counter stored = store.read(sequence.counter()).counter();
+        if (stored == null) {
+            return new SequencePosition(sequence.first(), false);
+        }
+        if (stored.owner() == null) {
+            return new SequencePosition(stored.value(), stored.called());
+        }
+        // A range of one value stands for a value that was served.
+        ValueRange last =
+                route(
+                        sequence,
+                        0,
+                        slot -> {
+                            Allocator allocator =
+                                    Check.present(slot.allocator, "the sequence is owned");
+                            slot.allocator = null;
+                            Counter at = allocator.position();
+                            return allocator.releaseAt(at.value(), at.called())
+                                    ? new ValueRange(at.value(), at.called() ? 1 : 0)
+                                    : null;
+                        });
+        return new SequencePosition(last.first(), last.count() > 0);
+    }
+
+    /// Starts a new sequence where another one stands, as part of the transaction that creates it.
+    public void copyPosition(
+            SequenceDescriptor from, SequenceDescriptor to, Transaction transaction) {
+        SequencePosition at = position(from);
+        if (at.called() || at.value() != to.first()) {
+            CounterStore.put(transaction, to.counter(), new Counter(at.value(), at.called(), null));
+        }
+    }
+
     /// Asks a remote owner for `count` values. If none come, claims the sequence and runs `asOwner`,
     /// which returns null if ownership was lost.
     private ValueRange route(
             SequenceDescriptor sequence, long count, Function<Slot, @Nullable ValueRange> asOwner) {
         while (true) {
-            Slot known = slotOf(sequence.oid());
+            Slot known = slotOf(sequence.counter());
             known.usedNanos = env.clock().nanos();
             Counter.Owner asked = known.remote;
             ValueRange values = asked == null ? null : ask(asked, sequence, count);
             if (values == null) {
                 values =
                         locked(
-                                sequence.oid(),
+                                sequence.counter(),
                                 slot -> own(slot, sequence, asked) ? asOwner.apply(slot) : null);
             }
             if (values != null) {
@@ -98,7 +135,7 @@ public final class Sequences {
     private @Nullable ValueRange ask(Counter.Owner owner, SequenceDescriptor sequence, long count) {
         var request =
                 new SequenceWire.Request(
-                        sequence.oid(), owner.epoch(), Progression.of(sequence), count);
+                        sequence.counter(), owner.epoch(), Progression.of(sequence), count);
         if (env.network().call(owner.node(), SequenceWire.SERVICE, request, CALL_NANOS)
                 instanceof CallResult.Answered<SequenceWire.Reply>(SequenceWire.Reply reply)) {
             return reply.values();
@@ -112,7 +149,7 @@ public final class Sequences {
         if (slot.allocator != null) {
             return true;
         }
-        CounterStore.Reading reading = store.read(sequence.oid());
+        CounterStore.Reading reading = store.read(sequence.counter());
         Counter.Owner owner = reading.counter() == null ? null : reading.counter().owner();
         if (owner != null && !owner.equals(failed) && !owner.node().equals(env.node())) {
             slot.remote = owner;
@@ -120,7 +157,7 @@ public final class Sequences {
         }
         slot.remote = null;
         slot.allocator =
-                Allocator.claim(env, store, sequence.oid(), Progression.of(sequence), reading);
+                Allocator.claim(env, store, sequence.counter(), Progression.of(sequence), reading);
         return slot.allocator != null;
     }
 

@@ -83,13 +83,14 @@ final class Activity {
     }
 
     /// For any thread.
-    SessionActivity told(int processId, String user, long nowMicros) {
+    SessionActivity told(int processId, long database, String user, long nowMicros) {
         Moment now = moment;
         long nowNanos = clock.nanos();
         InetSocketAddress address = client.address();
 
         return new SessionActivity(
                 processId,
+                database,
                 user,
                 now.application(),
                 address == null ? null : address.getAddress().getHostAddress(),

@@ -8,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
@@ -308,9 +309,12 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         if (function.equals("quorate_read_lag")) {
             return new Interval(0, 0, transactions.readLagNanos() / 1_000);
         }
+        if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
+            SequencePosition at = services.sequences().position(sequence(oid));
+            return at.called() ? (Long) at.value() : null;
+        }
         if (RelationSizes.answers(function)) {
-            return new RelationSizes(services.regions(), schema, schema.database().name())
-                    .call(function, arguments);
+            return new RelationSizes(services.regions(), schema).call(function, arguments);
         }
         return services.catalogFunctions()
                 .call(function, arguments, schema, session.searchPath(), session.format());

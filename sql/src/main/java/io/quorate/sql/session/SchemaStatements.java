@@ -12,22 +12,28 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DefinitionUpgrade;
+import io.quorate.sql.ddl.database.Databases;
+import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -98,6 +104,17 @@ final class SchemaStatements implements DdlSession {
 
     String run(RoleStatement statement) {
         begin(false);
+        if (statement instanceof RoleStatement.AlterSetting alter
+                && alter.role() == null
+                && alter.database() != null) {
+            SettingStatements settings =
+                    new SettingStatements(session, session.settings(), transactions);
+            databases()
+                    .alterSettings(
+                            alter.database().text(),
+                            defaults -> settings.changedDefaults(defaults, alter.setting()));
+            return "ALTER DATABASE";
+        }
         return services.ddl().run(statement, this);
     }
 
@@ -147,6 +164,7 @@ final class SchemaStatements implements DdlSession {
                     case ObjectStatement.Truncate truncate ->
                             truncate.tables().stream().allMatch(each -> isTemporary(each.name()));
                     case ObjectStatement.CommentOn comment -> isTemporary(comment.name());
+                    case ObjectStatement.AlterSequence alter -> isTemporary(alter.name());
                     default -> false;
                 });
         DdlExecutor ddl = services.ddl();
@@ -174,6 +192,10 @@ final class SchemaStatements implements DdlSession {
             case ObjectStatement.CreateSchema create -> {
                 createSchema(create);
                 yield "CREATE SCHEMA";
+            }
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.DATABASE -> {
+                alterDatabase(alter);
+                yield "ALTER DATABASE";
             }
             case ObjectStatement.AlterObject alter -> {
                 ddl.alterObject(alter, this);
@@ -211,12 +233,67 @@ final class SchemaStatements implements DdlSession {
                 ddl.refresh(refresh, this);
                 yield "REFRESH MATERIALIZED VIEW";
             }
-            case ObjectStatement.AlterSequence _,
-                    ObjectStatement.CreateDatabase _,
-                    ObjectStatement.DropDatabase _,
-                    ObjectStatement.CreateExtension _ ->
-                    throw Utilities.unsupported(nameOf(statement), statement.position());
+            case ObjectStatement.AlterSequence alter -> {
+                new SequenceChanges(this).alter(alter);
+                yield "ALTER SEQUENCE";
+            }
+            case ObjectStatement.CreateDatabase create -> {
+                refuseInBlock("CREATE DATABASE");
+                databases().create(create, (oid, owner) -> ddl.changeOwner(oid, owner, this));
+                yield "CREATE DATABASE";
+            }
+            case ObjectStatement.AlterDatabase alter -> {
+                databases().alter(alter);
+                yield "ALTER DATABASE";
+            }
+            case ObjectStatement.DropDatabase drop -> {
+                refuseInBlock("DROP DATABASE");
+                databases().drop(drop);
+                yield "DROP DATABASE";
+            }
+            case ObjectStatement.CreateExtension create -> {
+                Extensions.create(create, this);
+                yield "CREATE EXTENSION";
+            }
         };
+    }
+
+    private Databases databases() {
+        return new Databases(
+                services.env(),
+                services.meta(),
+                services.sessions(),
+                services.sequences(),
+                this,
+                session.processId());
+    }
+
+    private void alterDatabase(ObjectStatement.AlterObject alter) {
+        String name = alter.name().last();
+        switch (alter.action()) {
+            case AlterAction.RenameTo rename -> databases().rename(name, rename.name().text());
+            case AlterAction.OwnerTo change ->
+                    services.ddl().changeOwner(databases().open(name).oid(), change.owner(), this);
+            default -> throw Utilities.unsupported("this form of ALTER DATABASE", alter.position());
+        }
+    }
+
+    private void refuseInBlock(String command) {
+        if (session.isInBlock()) {
+            throw new QuorateException(
+                    ErrorCode.ACTIVE_SQL_TRANSACTION,
+                    command + " cannot run inside a transaction block");
+        }
+    }
+
+    @Override
+    public long newId() {
+        return services.schemas().newId();
+    }
+
+    @Override
+    public SequencePosition positionOf(SequenceDescriptor sequence) {
+        return services.sequences().position(sequence);
     }
 
     /// The statements inside see the new schema first.
@@ -522,14 +599,5 @@ final class SchemaStatements implements DdlSession {
                 transactions::nextHiddenRow,
                 session.workspaces().shared(),
                 transactions.deferred());
-    }
-
-    private static String nameOf(ObjectStatement statement) {
-        StringBuilder words = new StringBuilder();
-        for (char c : statement.getClass().getSimpleName().toCharArray()) {
-            words.append(Character.isUpperCase(c) && !words.isEmpty() ? " " : "")
-                    .append(Character.toUpperCase(c));
-        }
-        return words.toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
@@ -43,6 +44,36 @@ final class SettingStatements {
         } else if (Settings.TRANSACTION_MODES.contains(name)) {
             session.warnOutsideBlock("SET " + name);
         }
+        change(set.name(), valueOf(set), set.local());
+        return "SET";
+    }
+
+    /// The defaults of a database or role after the SET or RESET of an ALTER statement.
+    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change) {
+        Map<String, String> changed = new LinkedHashMap<>(defaults);
+        String name =
+                switch (change) {
+                    case SessionStatement.Set set -> set.name();
+                    case SessionStatement.Reset reset -> reset.name();
+                    default -> throw Check.unreachable("the parser gives SET or RESET");
+                };
+        if (isRole(name.toLowerCase(Locale.ROOT))) {
+            throw Utilities.unsupported("a default for \"" + name + "\"", change.position());
+        }
+        String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
+        if (value != null) {
+            changed.put(settings.displayName(name), settings.checkDefault(name, value));
+        } else if (name.equals("all")) {
+            changed.clear();
+        } else {
+            changed.remove(settings.displayName(name));
+        }
+        return changed;
+    }
+
+    /// Null for DEFAULT.
+    private @Nullable String valueOf(SessionStatement.Set set) {
+        String name = set.name().toLowerCase(Locale.ROOT);
         List<String> parts = new ArrayList<>();
         for (SessionStatement.SettingValue value : set.values()) {
             parts.add(
@@ -55,8 +86,7 @@ final class SettingStatements {
                         case SessionStatement.SettingValue.Interval interval -> hoursOf(interval);
                     });
         }
-        change(set.name(), parts.isEmpty() ? null : String.join(", ", parts), set.local());
-        return "SET";
+        return parts.isEmpty() ? null : String.join(", ", parts);
     }
 
     String reset(String name) {

@@ -16,6 +16,7 @@ import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
@@ -114,6 +115,7 @@ public final class SqlSession implements Session {
                         this::notice,
                         memory.state());
         try {
+            schema.database().settings().forEach(settings::start);
             startSettings.forEach(settings::start);
         } catch (RuntimeException refused) {
             memory.close();
@@ -151,7 +153,8 @@ public final class SqlSession implements Session {
 
     /// What it does now. For any thread.
     public SessionActivity activity() {
-        return activity.told(processId, user, calls.clockMicros());
+        return activity.told(
+                processId, transactions.temporary().database(), user, calls.clockMicros());
     }
 
     /// Ends its client's connection. From any thread.
@@ -500,12 +503,12 @@ public final class SqlSession implements Session {
     SystemContext systemContext(Schema schema) {
         return new SystemContext(
                 schema,
-                schema.database().name(),
                 user,
                 settings::listed,
                 named::listed,
                 cursors::listed,
                 services.sessions()::all,
+                services.sequences()::position,
                 calls.transactionMicros(),
                 this::searchPath,
                 this::format);
@@ -532,9 +535,14 @@ public final class SqlSession implements Session {
         return memory;
     }
 
-    /// Catches up with schema changes that this node may have missed.
+    /// Catches up with schema changes that this node may have missed. A session that connected while its
+    /// database was being dropped, or whose node was cut off then, ends here.
     void refreshSchema() {
         transactions.refreshSchema();
+        if (services.schemas().catalog().database(transactions.temporary().database()) == null) {
+            disconnect();
+            throw Catalog.databaseDropped();
+        }
     }
 
     Workspaces workspaces() {

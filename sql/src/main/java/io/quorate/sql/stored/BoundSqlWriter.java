@@ -1,6 +1,7 @@
 package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.StoredQuery.Source;
@@ -9,6 +10,7 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression.FunctionTable;
 import io.quorate.sql.parse.ast.TableExpression.TableFunction;
@@ -70,7 +72,9 @@ public final class BoundSqlWriter {
                     new Expression.Accessor.Field(id.text(), 0);
             case Compound.Row row when rowType != null -> composite(row, rowType);
             case Expression.FunctionCall call ->
-                    Trees.mapChildren(call, part -> isKeyword(call, part) ? part : visit(part));
+                    Trees.mapChildren(
+                            withoutExtensionSchema(call),
+                            part -> isKeyword(call, part) ? part : visit(part));
             case Query.SelectItem item -> item(item);
             case TableReference reference when relation != null -> relation(reference, relation);
             case FunctionTable table ->
@@ -82,6 +86,28 @@ public final class BoundSqlWriter {
                                             : part);
             default -> Trees.mapChildren(node, this::visit);
         };
+    }
+
+    /// That schema may be renamed.
+    private static Expression.FunctionCall withoutExtensionSchema(Expression.FunctionCall call) {
+        return AvailableExtension.neededBy(call.name().parts()) == null
+                ? call
+                : renamed(call, new QualifiedName(List.of(call.name().last()), 0));
+    }
+
+    /// For a plain call: no aggregate and no window function.
+    static Expression.FunctionCall renamed(Expression.FunctionCall call, QualifiedName name) {
+        return new Expression.FunctionCall(
+                name,
+                call.arguments(),
+                false,
+                false,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                call.syntax(),
+                0);
     }
 
     /// Whether an argument is a word of the grammar, such as the field of EXTRACT, and not an expression.

@@ -1,7 +1,9 @@
 package io.quorate.sql.stored;
 
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
@@ -257,13 +259,27 @@ public final class Deparser {
             case BoundSql.Expansion expansion -> visit(expansion.call());
             case BoundSql.PartitionValue value -> new Expression.StringLiteral(value.text(), 0);
             case null ->
-                    Trees.mapChildren(
-                            call,
-                            part ->
-                                    part instanceof Expression.Argument argument
-                                            ? argument(call, argument)
-                                            : visit(part));
+                    qualified(
+                            (FunctionCall)
+                                    Trees.mapChildren(
+                                            call,
+                                            part ->
+                                                    part instanceof Expression.Argument argument
+                                                            ? argument(call, argument)
+                                                            : visit(part)));
         };
+    }
+
+    /// The functions of an extension are in its schema.
+    private Node qualified(FunctionCall call) {
+        DatabaseDescriptor.Extension extension =
+                AvailableExtension.providing(call.name().parts(), schema);
+        if (extension == null) {
+            return call;
+        }
+        String namespace = AvailableExtension.schemaOf(extension, schema);
+        return BoundSqlWriter.renamed(
+                call, name(namespace, call.name().last(), searchPath.contains(namespace)));
     }
 
     private Node argument(FunctionCall call, Expression.Argument argument) {

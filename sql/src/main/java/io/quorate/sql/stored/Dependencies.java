@@ -1,5 +1,7 @@
 package io.quorate.sql.stored;
 
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TablePart;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Unbound text depends on nothing, so a broken definition from an older release blocks no
 /// statement.
 public final class Dependencies {
-    private static final Set<Integer> OBJECT_TYPES =
+    static final Set<Integer> OBJECT_TYPES =
             Set.of(SqlType.REGCLASS.oid(), SqlType.REGTYPE.oid(), SqlType.REGNAMESPACE.oid());
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
@@ -39,7 +41,9 @@ public final class Dependencies {
     /// Without the columns of the expression's own table.
     public static Set<Target> of(@Nullable String expression, Schema schema) {
         Dependencies found = new Dependencies(schema);
-        if (expression != null && expression.contains(BoundSql.SCHEMA)) {
+        if (expression != null
+                && (expression.contains(BoundSql.SCHEMA)
+                        || AvailableExtension.mayBeCalledIn(expression))) {
             Trees.walk(Parser.parseExpression(expression), found::visit);
         }
         return found.targets;
@@ -52,7 +56,10 @@ public final class Dependencies {
     /// Whether the query depends on the target. DROP asks this of every view, so the text is parsed only if
     /// it could name the target.
     public static boolean include(StoredQuery query, Target target, Schema schema) {
-        boolean parses = query.isBound() && mayName(query.sql(), target.oid(), schema);
+        boolean parses =
+                query.isBound()
+                        && (mayName(query.sql(), target.oid(), schema)
+                                || AvailableExtension.mayBeCalledIn(query.sql()));
         return of(query, schema, parses).contains(target);
     }
 
@@ -100,6 +107,12 @@ public final class Dependencies {
             }
         } else if (form instanceof BoundSql.CompositeRow row) {
             add(row.typeOid());
+        } else if (node instanceof Expression.FunctionCall call) {
+            DatabaseDescriptor.Extension extension =
+                    AvailableExtension.providing(call.name().parts(), schema);
+            if (extension != null) {
+                add(extension.oid());
+            }
         } else if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
             add(BoundSql.id(type.name()));
         } else if (node instanceof Expression.Accessor.Field field) {

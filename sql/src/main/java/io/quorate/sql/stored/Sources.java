@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.StoredQuery.Source;
 import io.quorate.sql.catalog.StoredQuery.SourceColumn;
@@ -29,6 +30,10 @@ public final class Sources {
         if (relation != null) {
             return relation;
         }
+        SequenceDescriptor sequence = schema.sequence(source.oid());
+        if (sequence != null) {
+            return sequence.asRelation();
+        }
         if (schema.find(source.schema(), source.name(), List.of()) instanceof SystemView view) {
             return view;
         }
@@ -48,6 +53,7 @@ public final class Sources {
                     return false;
                 }
             } else if (schema.type(source.oid()) == null
+                    && schema.sequence(source.oid()) == null
                     && !(schema.find(source.schema(), source.name(), List.of())
                             instanceof SystemView)) {
                 return false;

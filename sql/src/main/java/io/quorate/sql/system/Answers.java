@@ -4,7 +4,6 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -13,6 +12,7 @@ import io.quorate.sql.parse.lex.Words;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.Definitions;
+import io.quorate.sql.system.pgcatalog.Descriptions;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.type.ObjectNames;
@@ -21,7 +21,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The functions over the catalog, by the name of their implementation (`pg_proc.prosrc`). None is
@@ -59,7 +58,7 @@ record Answers(CatalogNames names, Definitions definitions) {
                                     isPretty(arguments) || function.equals("pg_get_viewdef_wrap"));
             case "pg_get_viewdef_name", "pg_get_viewdef_name_ext" ->
                     definitions().view(relation(text(arguments, 0)), isPretty(arguments));
-            case "obj_description" ->
+            case "obj_description", "shobj_description" ->
                     comment(arguments.length == 1 ? null : text(arguments, 1), oid(arguments), 0);
             case "col_description" ->
                     comment("pg_class", oid(arguments), (int) number(arguments, 1));
@@ -102,7 +101,7 @@ record Answers(CatalogNames names, Definitions definitions) {
                     "pg_ts_template_is_visible",
                     "pg_statistics_obj_is_visible" ->
                     null;
-            case "shobj_description" -> null;
+
             default ->
                     throw new QuorateException(
                             ErrorCode.UNDEFINED_FUNCTION,
@@ -130,19 +129,7 @@ record Answers(CatalogNames names, Definitions definitions) {
 
     /// @param catalog the system catalog that lists the object; null for whichever
     private @Nullable String comment(@Nullable String catalog, long oid, int subId) {
-        Map<CommentTarget, String> comments = names.schema().comments();
-        if ("pg_namespace".equals(catalog)) {
-            return comments.get(new CommentTarget(CommentTarget.NAMESPACE, oid, subId));
-        }
-        String ofRelation =
-                catalog == null || catalog.equals("pg_class")
-                        ? comments.get(new CommentTarget(CommentTarget.RELATION, oid, subId))
-                        : null;
-        String ofConstraint =
-                catalog == null || catalog.equals("pg_constraint")
-                        ? comments.get(new CommentTarget(CommentTarget.CONSTRAINT, oid, subId))
-                        : null;
-        return ofRelation != null ? ofRelation : ofConstraint;
+        return Descriptions.find(names.schema(), catalog, oid, subId);
     }
 
     private @Nullable Boolean isTableVisible(long oid) {

@@ -6,6 +6,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `pg_table_size` and its kin, as [RegionStatus#bytes] counts. Null for an oid that is no relation, and where no
 /// replica of some region answers.
-public record RelationSizes(RegionClient regions, Schema schema, String database) {
+public record RelationSizes(RegionClient regions, Schema schema) {
     private static final Set<String> FUNCTIONS =
             Set.of(
                     "pg_relation_size",
@@ -76,14 +78,17 @@ public record RelationSizes(RegionClient regions, Schema schema, String database
     }
 
     private @Nullable Long ofDatabase(Object nameOrOid) {
-        if (nameOrOid.equals(database) || nameOrOid.equals(Oids.DATABASE)) {
-            return sum(List.of(KeyRange.ALL));
-        }
-        if (nameOrOid instanceof String name) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_CATALOG_NAME, "database \"" + name + "\" does not exist");
-        }
-        return null;
+        Catalog catalog = schema.catalog();
+        DatabaseDescriptor database =
+                nameOrOid instanceof String name
+                        ? catalog.requireDatabase(name)
+                        : catalog.database((Long) nameOrOid);
+        return database == null
+                ? null
+                : sum(
+                        catalog.objects(database.oid()).tables().values().stream()
+                                .flatMap(table -> Keys.ofTable(table).stream())
+                                .toList());
     }
 
     private @Nullable Long ofTablespace(Object nameOrOid) {

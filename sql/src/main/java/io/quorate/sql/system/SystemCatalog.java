@@ -49,7 +49,7 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     /// @param superuser the role that owns everything
-    public SystemCatalog(Metrics metrics, Functions functions, String database, String superuser) {
+    public SystemCatalog(Metrics metrics, Functions functions, String superuser) {
         this.superuser = superuser;
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
@@ -70,14 +70,14 @@ public final class SystemCatalog {
         new IndexFamily(types).register(contents);
         new TypeFamily(types).register(contents);
         new RoutineFamily(functions).register(contents);
-        new ClusterFamily(database, roles).register(contents);
+        new ClusterFamily(roles).register(contents);
         SequenceFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);
         new StatisticsView(routines, superuser).register(contents);
         new ListingFamily(shapes, superuser).register(contents);
-        new InformationSchema(shapes, database, superuser).register(contents);
-        new InformationColumns(shapes, database).register(contents);
+        new InformationSchema(shapes, superuser).register(contents);
+        new InformationColumns(shapes).register(contents);
         shapes.forEach(shape -> add(contents.view(shape)));
         contents.checkAllUsed();
     }

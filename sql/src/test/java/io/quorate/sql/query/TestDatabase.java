@@ -9,6 +9,7 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -133,11 +134,11 @@ final class TestDatabase {
                 new SystemView.SystemContext(
                         schema(),
                         "quorate",
-                        "quorate",
                         List::of,
                         List::of,
                         List::of,
                         List::of,
+                        sequence -> new SequencePosition(sequence.first(), false),
                         0,
                         List::of,
                         () -> SessionFormat.DEFAULT),

@@ -28,7 +28,7 @@ final class Fixture {
     private Fixture() {}
 
     static SystemCatalog catalog() {
-        return new SystemCatalog(new Metrics(), Functions.builtin(), DATABASE, SUPERUSER);
+        return new SystemCatalog(new Metrics(), Functions.builtin(), SUPERUSER);
     }
 
     static Schema schema(SystemCatalog catalog) {

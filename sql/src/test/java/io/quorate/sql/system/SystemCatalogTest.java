@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
@@ -170,12 +171,12 @@ class SystemCatalogTest {
         SystemContext context =
                 new SystemContext(
                         of,
-                        Fixture.DATABASE,
                         Fixture.SUPERUSER,
                         () -> List.of(setting),
                         () -> List.of(),
                         () -> List.of(),
                         () -> List.of(),
+                        sequence -> new SequencePosition(sequence.first(), false),
                         0,
                         () -> SEARCH_PATH,
                         () -> SessionFormat.DEFAULT);

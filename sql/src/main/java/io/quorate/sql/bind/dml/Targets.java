@@ -35,6 +35,12 @@ final class Targets {
             case TablePart part -> Partitions.target(part, binding);
             case ViewDescriptor view ->
                     new ViewTargets(binding).require(view, verb, name.position());
+            case SystemView sequence
+                    when binding.context().schema().sequence(sequence.oid()) != null ->
+                    throw Errors.error(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "cannot change sequence \"" + sequence.name() + "\"",
+                            0);
             case SystemView view ->
                     throw Errors.error(
                             ErrorCode.INSUFFICIENT_PRIVILEGE,

@@ -11,6 +11,9 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Windowing;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
@@ -23,6 +26,7 @@ import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Binds calls of functions and aggregates.
@@ -48,6 +52,7 @@ final class CallBinder {
             arguments.add(expressions.at(Place.AGGREGATE).bind(item.expression()));
         }
         WrittenArguments written = written(call, arguments);
+        requireExtension(call, written);
         ResolvedRoutine routine =
                 Errors.at(
                         position,
@@ -109,6 +114,36 @@ final class CallBinder {
         };
     }
 
+    private boolean isInExtensionSchema(Expression.FunctionCall call) {
+        Schema schema = expressions.binding().context().schema();
+        DatabaseDescriptor.Extension extension =
+                AvailableExtension.providing(call.name().parts(), schema);
+        return extension != null
+                && call.name()
+                        .qualifier()
+                        .equals(List.of(AvailableExtension.schemaOf(extension, schema)));
+    }
+
+    /// Unlike in PostgreSQL, the extension's schema need not be on the search path.
+    private void requireExtension(Expression.FunctionCall call, WrittenArguments written) {
+        AvailableExtension needed = AvailableExtension.neededBy(call.name().parts());
+        if (needed != null
+                && expressions.binding().context().schema().database().extension(needed.sqlName())
+                        == null) {
+            String types =
+                    written.types().stream().map(SqlType::format).collect(Collectors.joining(", "));
+            throw Errors.error(
+                            ErrorCode.UNDEFINED_FUNCTION,
+                            "function "
+                                    + String.join(".", call.name().parts())
+                                    + "("
+                                    + types
+                                    + ") does not exist",
+                            call.position())
+                    .withHint("Run CREATE EXTENSION \"" + needed.sqlName() + "\" first.");
+        }
+    }
+
     private static WrittenArguments written(Expression.FunctionCall call, List<Expr> arguments) {
         List<@Nullable String> names = new ArrayList<>();
         boolean named = false;
@@ -158,7 +193,7 @@ final class CallBinder {
         return arranged;
     }
 
-    private static void refuseUnsupported(Expression.FunctionCall call) {
+    private void refuseUnsupported(Expression.FunctionCall call) {
         int position = call.position();
         List<String> schema = call.name().qualifier();
         boolean known =
@@ -166,7 +201,7 @@ final class CallBinder {
                         || schema.equals(List.of("pg_catalog"))
                         || schema.equals(List.of("information_schema"))
                                 && call.name().last().startsWith("_pg_");
-        if (!known) {
+        if (!known && !isInExtensionSchema(call)) {
             throw Errors.error(
                     ErrorCode.UNDEFINED_FUNCTION,
                     "function " + String.join(".", call.name().parts()) + "() does not exist",

@@ -18,6 +18,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -233,6 +234,13 @@ public final class FromBinder {
                         .schema()
                         .find(schema, name.last(), binding.context().searchPath());
         if (relation == null) {
+            SequenceDescriptor sequence =
+                    binding.context()
+                            .schema()
+                            .findSequence(schema, name.last(), binding.context().searchPath());
+            if (sequence != null) {
+                return sequence.asRelation();
+            }
             throw Errors.error(
                     ErrorCode.UNDEFINED_TABLE,
                     "relation \"" + String.join(".", name.parts()) + "\" does not exist",

@@ -45,6 +45,7 @@ public final class DatabaseCodec {
                     to.putString(extension.name());
                     to.putVarLong(extension.namespace());
                 });
+        out.putBoolean(database.hasInitialPublic());
         return out.toSlice();
     }
 
@@ -69,7 +70,8 @@ public final class DatabaseCodec {
                         in,
                         each ->
                                 new Extension(
-                                        each.getVarLong(), each.getString(), each.getVarLong())));
+                                        each.getVarLong(), each.getString(), each.getVarLong())),
+                in.getBoolean());
     }
 
     private static Map<String, String> readSettings(ByteReader in) {

@@ -275,8 +275,13 @@ public final class DescriptorCodec {
         out.putBoolean(sequence.cycles());
         out.putVarLong(sequence.ownerTable());
         out.putVarInt(sequence.ownerColumn());
-        if (sequence.cache() != 1) {
+        SequenceDescriptor.Restart restart = sequence.restart();
+        if (sequence.cache() != 1 || restart != null) {
             out.putVarLong(sequence.cache());
+        }
+        if (restart != null) {
+            out.putVarLong(restart.counter());
+            out.putLong(restart.first());
         }
         return out.toSlice();
     }
@@ -295,7 +300,10 @@ public final class DescriptorCodec {
                 in.getBoolean(),
                 in.getVarLong(),
                 in.getVarInt(),
-                in.remaining() > 0 ? in.getVarLong() : 1);
+                in.remaining() > 0 ? in.getVarLong() : 1,
+                in.remaining() > 0
+                        ? new SequenceDescriptor.Restart(in.getVarLong(), in.getLong())
+                        : null);
     }
 
     static ByteReader open(ByteSlice bytes) {

@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -118,6 +119,17 @@ public final class CatalogWriter {
             }
         }
         keys.forEach(key -> in(oid).write(CatalogRow.withoutScope(key), null));
+    }
+
+    /// Writes all objects of a new database.
+    public void putAll(SchemaObjects objects) {
+        objects.namespaces().values().forEach(this::put);
+        objects.types().values().forEach(this::put);
+        objects.tables().values().forEach(this::put);
+        objects.sequences().values().forEach(this::put);
+        objects.views().values().forEach(this::put);
+        objects.rights().values().forEach(this::put);
+        objects.comments().forEach(this::putComment);
     }
 
     public void put(NamespaceDescriptor namespace) {

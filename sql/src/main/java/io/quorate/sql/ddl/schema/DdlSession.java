@@ -4,6 +4,8 @@ import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -98,6 +100,12 @@ public interface DdlSession {
 
     /// As [io.quorate.sql.bind.Binder#updatable], against the schema as changed so far.
     @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason);
+
+    /// An id that nothing else ever has.
+    long newId();
+
+    /// Where a sequence stands now.
+    SequencePosition positionOf(SequenceDescriptor sequence);
 
     /// How values are shown now.
     SessionFormat format();

@@ -100,7 +100,9 @@ public final class TemporaryObjects {
     }
 
     boolean has(CommentTarget target) {
-        return target.classOid() != CommentTarget.NAMESPACE && current.objects().has(target);
+        return target.classOid() != CommentTarget.NAMESPACE
+                && target.classOid() != CommentTarget.EXTENSION
+                && current.objects().has(target);
     }
 
     /// The oid of the session's database.

@@ -7,7 +7,6 @@ import io.quorate.sql.catalog.ColumnDescriptor.Generation;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -46,13 +45,18 @@ final class IdentityChanges {
         if (column.identity() == Identity.NONE) {
             throw wrong(column, found, "is not an identity column");
         }
-        if (!set.options().isEmpty()) {
-            throw DdlErrors.unsupported(
-                    "changing the sequence of an identity column", set.position());
+        for (SequenceDescriptor sequence : List.copyOf(session.changes().open().sequences())) {
+            if (!set.options().isEmpty()
+                    && sequence.ownerTable() == found.oid()
+                    && sequence.ownerColumn() == column.id()) {
+                new SequenceChanges(session).alter(sequence, set.options());
+            }
+        }
+        if (set.always() == null) {
+            return;
         }
         session.changes().takeOver(List.of(found));
-        Identity identity =
-                Boolean.TRUE.equals(set.always()) ? Identity.ALWAYS : Identity.BY_DEFAULT;
+        Identity identity = set.always() ? Identity.ALWAYS : Identity.BY_DEFAULT;
         put(TableChanges.current(session.changes(), found), column.withIdentity(identity), session);
     }
 

@@ -22,6 +22,7 @@ import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
@@ -500,7 +501,11 @@ public final class TableBuilder {
 
     private SequenceDescriptor ownSequence(
             ColumnDescriptor column, SqlType type, List<Constraint.SequenceOption> options) {
-        String name = names.choose(schemaName, tableName, column.name(), "seq");
+        QualifiedName written = SequenceBuilder.nameOf(options, schemaName);
+        String name =
+                written == null
+                        ? names.choose(schemaName, tableName, column.name(), "seq")
+                        : names.take(schemaName, written.last());
         SequenceDescriptor sequence =
                 SequenceBuilder.build(
                         meta.allocateIds(1),

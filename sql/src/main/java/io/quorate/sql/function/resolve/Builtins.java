@@ -35,6 +35,7 @@ import io.quorate.sql.function.system.EnumFunctions;
 import io.quorate.sql.function.system.Identifiers;
 import io.quorate.sql.function.system.ModifierFunctions;
 import io.quorate.sql.function.system.SystemFunctions;
+import io.quorate.sql.function.system.UuidFunctions;
 import io.quorate.sql.function.text.BytesFunctions;
 import io.quorate.sql.function.text.BytesParts;
 import io.quorate.sql.function.text.FormatFunctions;
@@ -78,6 +79,7 @@ final class Builtins {
         JsonFields.register(registry);
         JsonPathFunctions.register(registry);
         SystemFunctions.register(registry);
+        UuidFunctions.register(registry);
         UnsignedFunctions.register(registry);
         MoneyFunctions.register(registry);
         CatalogCalls.register(registry);

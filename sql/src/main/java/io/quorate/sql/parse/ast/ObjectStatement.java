@@ -78,6 +78,14 @@ public sealed interface ObjectStatement extends Statement {
         }
     }
 
+    /// `ALTER DATABASE name WITH …`; its name and owner change with [AlterObject], its settings with
+    /// [RoleStatement.AlterSetting].
+    record AlterDatabase(Name name, List<Option> options, int position) implements ObjectStatement {
+        public AlterDatabase {
+            options = List.copyOf(options);
+        }
+    }
+
     record DropDatabase(boolean ifExists, Name name, boolean force, int position)
             implements ObjectStatement {}
 

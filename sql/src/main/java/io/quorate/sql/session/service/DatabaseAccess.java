@@ -2,7 +2,10 @@ package io.quorate.sql.session.service;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.ddl.schema.SchemaManager;
 
 /// Decides whether a session may open in a database.
@@ -22,5 +25,22 @@ public final class DatabaseAccess {
                     "database \"" + name + "\" is not currently accepting connections");
         }
         return database;
+    }
+
+    /// Throws TOO_MANY_CONNECTIONS if the database has no room for a session of that user. As in
+    /// PostgreSQL, sessions that open at the same moment may exceed the limit, and superusers always may.
+    public static void requireRoom(
+            DatabaseDescriptor database, Catalog catalog, String user, ClusterSessions sessions) {
+        if (database.connectionLimit() < 0) {
+            return;
+        }
+        RoleDescriptor role = catalog.schema(database.oid()).role(user);
+        boolean isSuperuser =
+                role == null || role.attributes().contains(RoleDescriptor.Attribute.SUPERUSER);
+        if (!isSuperuser && sessions.in(database.oid()).size() >= database.connectionLimit()) {
+            throw new QuorateException(
+                    ErrorCode.TOO_MANY_CONNECTIONS,
+                    "too many connections for database \"" + database.name() + "\"");
+        }
     }
 }

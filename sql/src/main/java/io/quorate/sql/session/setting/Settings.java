@@ -114,6 +114,16 @@ public final class Settings {
         resetTransactionModes();
     }
 
+    /// Checks a value that is to be the default of other sessions, and returns it in its normal form.
+    public String checkDefault(String name, String value) {
+        SettingDefinition definition = define(name);
+        if (definition.effect() == Effect.READ_ONLY || TRANSACTION_MODES.contains(key(name))) {
+            throw new QuorateException(
+                    ErrorCode.CANT_CHANGE_RUNTIME_PARAM, cannotChange(definition));
+        }
+        return accept(definition, value);
+    }
+
     /// The value as SHOW prints it; null where there is no such setting.
     public @Nullable String get(String name) {
         return values.get(key(name));

@@ -30,11 +30,9 @@ public final class InformationColumns {
     private static final int SECONDS_PRECISION = 6;
 
     private final List<Shape> systemRelations;
-    private final String database;
 
-    public InformationColumns(List<Shape> systemRelations, String database) {
+    public InformationColumns(List<Shape> systemRelations) {
         this.systemRelations = List.copyOf(systemRelations);
-        this.database = database;
     }
 
     public void register(Contents contents) {
@@ -90,14 +88,20 @@ public final class InformationColumns {
         SqlType type = column.type();
         RowSet.Row row =
                 rows.row()
-                        .set("table_catalog", database)
+                        .setDatabase("table_catalog")
                         .set("table_schema", schemaName)
                         .set("table_name", table)
                         .set("column_name", column.name())
                         .set("ordinal_position", number)
                         .setYesNo("is_nullable", !column.notNull())
-                        .set("data_type", type.isArray() ? "ARRAY" : type.withTypmod(-1).format())
-                        .set("udt_catalog", database)
+                        .set(
+                                "data_type",
+                                type.isArray()
+                                        ? "ARRAY"
+                                        : type.withTypmod(-1)
+                                                .format()
+                                                .replace("bpchar", "character"))
+                        .setDatabase("udt_catalog")
                         .set("udt_schema", Schema.PG_CATALOG)
                         .set("udt_name", type.name())
                         .set("dtd_identifier", Integer.toString(number))
@@ -114,7 +118,7 @@ public final class InformationColumns {
         TypeDescriptor made = schema.type(column.type().oid());
         TypeDescriptor element = schema.typeOfElements(column.type().oid());
         if (domain != null) {
-            row.set("domain_catalog", database)
+            row.setDatabase("domain_catalog")
                     .set("domain_schema", domain.schema())
                     .set("domain_name", domain.name());
         }

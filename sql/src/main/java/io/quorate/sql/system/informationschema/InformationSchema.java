@@ -24,12 +24,12 @@ import java.util.List;
 /// information_schema: tables, schemas, sequences and constraints. Columns are [InformationColumns]'.
 public final class InformationSchema {
     private final List<Shape> systemRelations;
-    private final String database;
+
     private final String superuser;
 
-    public InformationSchema(List<Shape> systemRelations, String database, String superuser) {
+    public InformationSchema(List<Shape> systemRelations, String superuser) {
         this.systemRelations = List.copyOf(systemRelations);
-        this.database = database;
+
         this.superuser = superuser;
     }
 
@@ -47,7 +47,7 @@ public final class InformationSchema {
         contents.ofSchema(
                 INFORMATION_SCHEMA,
                 "information_schema_catalog_name",
-                (schema, rows) -> rows.row().set("catalog_name", database));
+                (schema, rows) -> rows.row().setDatabase("catalog_name"));
         contents.ofSchema(
                 INFORMATION_SCHEMA,
                 "enabled_roles",
@@ -87,7 +87,7 @@ public final class InformationSchema {
 
     private RowSet.Row table(RowSet rows, String schemaName, String name) {
         return rows.row()
-                .set("table_catalog", database)
+                .setDatabase("table_catalog")
                 .set("table_schema", schemaName)
                 .set("table_name", name)
                 .setYesNo("is_typed", false);
@@ -111,7 +111,7 @@ public final class InformationSchema {
     /// As one that takes no changes of rows.
     private RowSet.Row view(RowSet rows, String schemaName, String name) {
         return rows.row()
-                .set("table_catalog", database)
+                .setDatabase("table_catalog")
                 .set("table_schema", schemaName)
                 .set("table_name", name)
                 .set("check_option", "NONE")
@@ -125,7 +125,7 @@ public final class InformationSchema {
     private void schemata(Schema schema, RowSet rows) {
         for (String name : Oids.schemas(schema).keySet()) {
             rows.row()
-                    .set("catalog_name", database)
+                    .setDatabase("catalog_name")
                     .set("schema_name", name)
                     .set("schema_owner", superuser);
         }
@@ -134,7 +134,7 @@ public final class InformationSchema {
     private void sequences(Schema schema, RowSet rows) {
         for (SequenceDescriptor sequence : schema.sequences()) {
             rows.row()
-                    .set("sequence_catalog", database)
+                    .setDatabase("sequence_catalog")
                     .set("sequence_schema", sequence.schema())
                     .set("sequence_name", sequence.name())
                     .set("data_type", sequence.type().format())
@@ -184,7 +184,7 @@ public final class InformationSchema {
     private void tableConstraint(
             RowSet rows, TableDescriptor table, String name, String type, Deferral deferral) {
         constraint(rows, table, name)
-                .set("table_catalog", database)
+                .setDatabase("table_catalog")
                 .set("table_schema", table.schema())
                 .set("table_name", table.name())
                 .set("constraint_type", type)
@@ -195,7 +195,7 @@ public final class InformationSchema {
 
     private RowSet.Row constraint(RowSet rows, TableDescriptor table, String name) {
         return rows.row()
-                .set("constraint_catalog", database)
+                .setDatabase("constraint_catalog")
                 .set("constraint_schema", table.schema())
                 .set("constraint_name", name);
     }
@@ -277,7 +277,7 @@ public final class InformationSchema {
                                 .set("update_rule", key.onUpdate().sql())
                                 .set("delete_rule", key.onDelete().sql());
                 if (referenced != null && index != null && index.constraint() != null) {
-                    row.set("unique_constraint_catalog", database)
+                    row.setDatabase("unique_constraint_catalog")
                             .set("unique_constraint_schema", referenced.schema())
                             .set("unique_constraint_name", index.constraint());
                 }
@@ -318,13 +318,13 @@ public final class InformationSchema {
     }
 
     private RowSet.Row usedBy(RowSet rows, TableDescriptor table, String constraint) {
-        return constraint(rows, table, constraint).set("table_catalog", database);
+        return constraint(rows, table, constraint).setDatabase("table_catalog");
     }
 
     private RowSet.Row columnOf(
             RowSet rows, TableDescriptor table, ColumnDescriptor column, String constraint) {
         return constraint(rows, table, constraint)
-                .set("table_catalog", database)
+                .setDatabase("table_catalog")
                 .set("table_schema", table.schema())
                 .set("table_name", table.name())
                 .set("column_name", column.name());
@@ -336,7 +336,7 @@ public final class InformationSchema {
                 String name = IndexFamily.constraintName(index);
                 if (name != null) {
                     constraint(rows, table, name)
-                            .set("table_catalog", database)
+                            .setDatabase("table_catalog")
                             .set("table_schema", table.schema())
                             .set("table_name", table.name());
                 }
@@ -349,7 +349,7 @@ public final class InformationSchema {
                 .set("character_set_name", "UTF8")
                 .set("character_repertoire", "UCS")
                 .set("form_of_use", "UTF8")
-                .set("default_collate_catalog", database)
+                .setDatabase("default_collate_catalog")
                 .set("default_collate_schema", Schema.PG_CATALOG)
                 .set("default_collate_name", "C");
     }

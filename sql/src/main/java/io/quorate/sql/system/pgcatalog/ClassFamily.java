@@ -111,7 +111,7 @@ public final class ClassFamily {
         }
         for (SequenceDescriptor sequence : schema.sequences()) {
             relation(schema, rows, sequence.oid(), sequence.schema(), sequence.name(), "S")
-                    .set("relnatts", SequenceColumns.ALL.size())
+                    .set("relnatts", SequenceDescriptor.COLUMNS.size())
                     .set("relreplident", "n");
         }
     }
@@ -187,7 +187,7 @@ public final class ClassFamily {
             }
         }
         for (SequenceDescriptor sequence : schema.sequences()) {
-            columns(rows, sequence.oid(), SequenceColumns.ALL);
+            columns(rows, sequence.oid(), SequenceDescriptor.COLUMNS);
         }
     }
 
@@ -244,7 +244,7 @@ public final class ClassFamily {
     }
 
     private static void comments(Schema schema, RowSet rows) {
-        schema.comments()
+        Descriptions.all(schema)
                 .forEach((target, text) ->
                         rows.row()
                                 .set("objoid", target.objectOid())

@@ -3,6 +3,8 @@ package io.quorate.sql.system.pgcatalog;
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
@@ -17,22 +19,25 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
 
-/// What stands above tables: schemas, the database, the role, tablespaces, languages, settings.
+/// What stands above tables: schemas, databases, extensions, tablespaces, languages, settings.
 public final class ClusterFamily {
     /// PostgreSQL's number of UTF8.
     private static final long UTF8 = 6;
 
-    private final String database;
     private final RoleFamily roles;
 
-    public ClusterFamily(String database, RoleFamily roles) {
+    public ClusterFamily(RoleFamily roles) {
         this.roles = roles;
-        this.database = database;
     }
 
     public void register(Contents contents) {
         contents.ofSchema(PG_CATALOG, "pg_namespace", this::namespaces);
-        contents.ofSchema(PG_CATALOG, "pg_database", (schema, rows) -> databases(rows));
+        contents.ofSchema(PG_CATALOG, "pg_database", this::databases);
+        contents.ofSchema(PG_CATALOG, "pg_db_role_setting", ClusterFamily::databaseSettings);
+        contents.ofSchema(PG_CATALOG, "pg_shdescription", ClusterFamily::sharedComments);
+        contents.ofSchema(PG_CATALOG, "pg_extension", ClusterFamily::extensions);
+        contents.ofSchema(
+                PG_CATALOG, "pg_available_extensions", ClusterFamily::availableExtensions);
         contents.ofSchema(PG_CATALOG, "pg_tablespace", (schema, rows) -> tablespaces(rows));
         contents.ofSchema(PG_CATALOG, "pg_language", (schema, rows) -> languages(rows));
         contents.ofSession(PG_CATALOG, "pg_settings", ClusterFamily::settings);
@@ -51,18 +56,72 @@ public final class ClusterFamily {
                                 .set("nspacl", roles.rights(schema, oid, 0)));
     }
 
-    private void databases(RowSet rows) {
-        rows.row()
-                .set("oid", Oids.DATABASE)
-                .set("datname", database)
-                .set("datdba", Oids.SUPERUSER)
-                .set("encoding", UTF8)
-                .set("datlocprovider", "c")
-                .set("datallowconn", true)
-                .set("datconnlimit", -1)
-                .set("dattablespace", Oids.DEFAULT_TABLESPACE)
-                .set("datcollate", "C")
-                .set("datctype", "C");
+    private void databases(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor database : schema.catalog().databases()) {
+            rows.row()
+                    .set("oid", database.oid())
+                    .set("datname", database.name())
+                    .set("datdba", RoleFamily.owner(schema, database.oid()))
+                    .set("encoding", UTF8)
+                    .set("datlocprovider", "c")
+                    .set("datistemplate", database.isTemplate())
+                    .set("datallowconn", database.allowsConnections())
+                    .set("datconnlimit", database.connectionLimit())
+                    .set("dattablespace", Oids.DEFAULT_TABLESPACE)
+                    .set("datcollate", "C")
+                    .set("datctype", "C")
+                    .set("datacl", roles.rights(schema, database.oid(), 0));
+        }
+    }
+
+    private static void databaseSettings(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor database : schema.catalog().databases()) {
+            List<String> settings =
+                    database.settings().entrySet().stream()
+                            .map(each -> each.getKey() + "=" + each.getValue())
+                            .toList();
+            if (!settings.isEmpty()) {
+                rows.row()
+                        .set("setdatabase", database.oid())
+                        .set("setrole", 0)
+                        .set("setconfig", SqlArray.of(SqlType.TEXT, settings));
+            }
+        }
+    }
+
+    private static void sharedComments(Schema schema, RowSet rows) {
+        schema.catalog()
+                .shared()
+                .comments()
+                .forEach((target, text) ->
+                        rows.row()
+                                .set("objoid", target.objectOid())
+                                .set("classoid", target.classOid())
+                                .set("description", text));
+    }
+
+    private static void extensions(Schema schema, RowSet rows) {
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            AvailableExtension available = AvailableExtension.of(extension);
+            rows.row()
+                    .set("oid", extension.oid())
+                    .set("extname", extension.name())
+                    .set("extowner", Oids.SUPERUSER)
+                    .set("extnamespace", extension.namespace())
+                    .set("extrelocatable", available != AvailableExtension.PLPGSQL)
+                    .set("extversion", available.version());
+        }
+    }
+
+    private static void availableExtensions(Schema schema, RowSet rows) {
+        for (AvailableExtension each : AvailableExtension.values()) {
+            boolean isInstalled = schema.database().extension(each.sqlName()) != null;
+            rows.row()
+                    .set("name", each.sqlName())
+                    .set("default_version", each.version())
+                    .set("installed_version", isInstalled ? each.version() : null)
+                    .set("comment", each.comment());
+        }
     }
 
     private static void tablespaces(RowSet rows) {
@@ -91,10 +150,11 @@ public final class ClusterFamily {
     /// A session that waits, waits for its client.
     private static void sessions(SystemContext context, RowSet rows) {
         for (SessionActivity session : context.sessions().get()) {
+            DatabaseDescriptor database = context.schema().catalog().database(session.database());
             RowSet.Row row =
                     rows.row()
-                            .set("datid", Oids.DATABASE)
-                            .set("datname", context.database())
+                            .set("datid", session.database())
+                            .set("datname", database == null ? null : database.name())
                             .set("pid", session.processId())
                             .set("usesysid", Oids.SUPERUSER)
                             .set("usename", session.user())

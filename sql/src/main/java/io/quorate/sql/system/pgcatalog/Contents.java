@@ -74,7 +74,7 @@ public final class Contents {
                 relation,
                 shape ->
                         context -> {
-                            RowSet rows = new RowSet(shape);
+                            RowSet rows = new RowSet(shape, context.schema().database().name());
                             content.fill(context, rows);
                             return rows.rows();
                         });
@@ -123,7 +123,7 @@ public final class Contents {
             K key = keyOf.apply(context);
             Kept last = kept.get();
             if (last == null || !last.key().equals(key)) {
-                RowSet rows = new RowSet(shape);
+                RowSet rows = new RowSet(shape, context.schema().database().name());
                 content.accept(key, rows);
                 last = new Kept(key, new ArrayList<>(rows.rows()));
                 kept.set(last);

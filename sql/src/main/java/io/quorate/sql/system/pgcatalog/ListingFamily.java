@@ -7,6 +7,8 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.system.view.RowSet;
@@ -31,7 +33,7 @@ public final class ListingFamily {
         contents.ofDefinitions(PG_CATALOG, "pg_views", this::views);
         contents.ofDefinitions(PG_CATALOG, "pg_matviews", this::materializedViews);
         contents.ofDefinitions(PG_CATALOG, "pg_indexes", this::indexes);
-        contents.ofSchema(PG_CATALOG, "pg_sequences", this::sequences);
+        contents.ofSession(PG_CATALOG, "pg_sequences", this::sequences);
         for (String relation :
                 List.of(
                         "pg_stat_user_tables",
@@ -120,10 +122,12 @@ public final class ListingFamily {
         }
     }
 
-    /// The last value is a row of its own, which the schema does not know.
-    private void sequences(Schema schema, RowSet rows) {
+    private void sequences(SystemContext context, RowSet rows) {
+        Schema schema = context.schema();
         for (SequenceDescriptor sequence : schema.sequences()) {
+            SequencePosition at = context.positions().apply(sequence);
             rows.row()
+                    .set("last_value", at.called() ? (Long) at.value() : null)
                     .set("schemaname", sequence.schema())
                     .set("sequencename", sequence.name())
                     .set("sequenceowner", superuser)

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 /// The oids of the objects that every database has, PostgreSQL's where it has them.
 public final class Oids {
     public static final long SUPERUSER = 10;
-    public static final long DATABASE = 5;
 
     public static final long PG_CLASS = 1259;
     public static final long PG_CONSTRAINT = 2606;
@@ -23,7 +22,6 @@ public final class Oids {
     public static final long DEFAULT_TABLESPACE = 1663;
 
     public static final long PG_CATALOG = 11;
-    static final long PUBLIC = Schema.PUBLIC_OID;
 
     public static final String INFORMATION_SCHEMA = "information_schema";
     static final String INTERNAL_SCHEMA = "quorate_internal";
@@ -34,8 +32,6 @@ public final class Oids {
                     PG_CATALOG,
                     "pg_toast",
                     99L,
-                    Schema.PUBLIC,
-                    PUBLIC,
                     INFORMATION_SCHEMA,
                     13_207L,
                     INTERNAL_SCHEMA,

@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// is not given is null, or the zero of its type where it may not be null.
 public final class RowSet {
     private final Map<String, Integer> positions = new LinkedHashMap<>();
+    private final String database;
     private final @Nullable Object[] blank;
     private final List<@Nullable Object[]> rows = new ArrayList<>();
 
-    public RowSet(Shape shape) {
+    /// @param database the name of the one that the rows describe
+    public RowSet(Shape shape, String database) {
+        this.database = database;
         List<SystemColumn> columns = shape.columns();
         blank = new Object[columns.size()];
         for (int i = 0; i < blank.length; i++) {
@@ -89,6 +92,11 @@ public final class RowSet {
 
         public Row set(String column, boolean value) {
             return set(column, (Object) value);
+        }
+
+        /// For the `…_catalog` columns of information_schema.
+        public Row setDatabase(String column) {
+            return set(column, database);
         }
 
         /// SQL's way of saying it in information_schema.

@@ -1,0 +1,107 @@
+package io.quorate.sql.catalog;
+
+import io.quorate.sql.type.SqlType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.IntToLongFunction;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the objects of a database new ids, for a copy of it: ids are unique in the cluster. It goes by
+/// the names of record components, so that a new kind of descriptor needs nothing here as long as it
+/// names its ids as the others do. `RenumberingTest` fails for a number that nobody has classified.
+public final class Renumbering {
+    /// Lower ids are built in, and the same in every database.
+    private static final long FIRST_ASSIGNED = 16_384;
+
+    /// Components that hold the id of an object or of its storage.
+    static final Set<String> IDS =
+            Set.of(
+                    "oid",
+                    "arrayOid",
+                    "relationOid",
+                    "objectOid",
+                    "object",
+                    "storage",
+                    "counter",
+                    "domain",
+                    "namespace",
+                    "ownerTable",
+                    "referencedTable",
+                    "referencedIndex");
+
+    /// Components that hold an expression as bound SQL, or a list of them.
+    private static final Set<String> EXPRESSIONS = Set.of("defaultSql", "expressionSql", "keys");
+
+    private static final String QUERY = "sql";
+
+    private final Map<Long, Long> newIds = new TreeMap<>();
+
+    /// @param roots descriptors, or records of them
+    /// @param allocate gives the first of so many unused ids
+    public Renumbering(List<Record> roots, IntToLongFunction allocate) {
+        Walk collect =
+                new Walk(
+                        id -> {
+                            if (id >= FIRST_ASSIGNED) {
+                                newIds.put(id, id);
+                            }
+                            return id;
+                        },
+                        (sql, _) -> sql);
+        roots.forEach(collect::record);
+        if (!newIds.isEmpty()) {
+            // In the same order, which is that of listings and messages.
+            long next = allocate.applyAsLong(newIds.size());
+            for (Map.Entry<Long, Long> entry : newIds.entrySet()) {
+                entry.setValue(next++);
+            }
+        }
+    }
+
+    /// The id of the copy; any other id, such as a built-in one or a role's, stays.
+    public long id(long old) {
+        return newIds.getOrDefault(old, old);
+    }
+
+    /// @param sql renumbers bound SQL, and is told whether that is a query
+    @SuppressWarnings("unchecked") // Records are final.
+    public <R extends Record> R apply(R root, BiFunction<String, Boolean, String> sql) {
+        return (R) new Walk(this::id, sql).record(root);
+    }
+
+    private record Walk(LongUnaryOperator ids, BiFunction<String, Boolean, String> sql) {
+        Record record(Record record) {
+            return RecordCopy.of(record).map(this::value).build();
+        }
+
+        @Nullable Object value(String component, @Nullable Object value) {
+            return switch (value) {
+                case null -> null;
+                case Long id when IDS.contains(component) -> ids.applyAsLong(id);
+                case Integer id when IDS.contains(component) -> (int) ids.applyAsLong(id);
+                case String text when EXPRESSIONS.contains(component) -> sql.apply(text, false);
+                case String text when component.equals(QUERY) -> sql.apply(text, true);
+                case Record record when isDescriptor(record) -> record(record);
+                case List<?> list -> list.stream().map(each -> value(component, each)).toList();
+                case Map<?, ?> map -> {
+                    Map<@Nullable Object, @Nullable Object> changed = new LinkedHashMap<>();
+                    map.forEach((key, each) -> changed.put(value("oid", key), value("", each)));
+                    yield changed;
+                }
+                default -> value;
+            };
+        }
+
+        /// Statistics and the values in them hold no ids.
+        private static boolean isDescriptor(Record record) {
+            return record instanceof SqlType
+                    || record instanceof SqlType.Field
+                    || record.getClass().getPackage() == Renumbering.class.getPackage();
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorate.sql.ddl.database;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Option;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The options of CREATE DATABASE and ALTER DATABASE. Every database is UTF8 and sorts by code point,
+/// so the options about that are accepted where they say the same.
+final class DatabaseOptions {
+    private static final Set<String> OF_ALTER =
+            Set.of("connection_limit", "allow_connections", "is_template");
+    private static final Set<String> OF_CREATE_ONLY =
+            Set.of(
+                    "owner",
+                    "template",
+                    "encoding",
+                    "locale",
+                    "lc_collate",
+                    "lc_ctype",
+                    "locale_provider",
+                    "tablespace",
+                    "strategy");
+    private static final Set<String> UNSUPPORTED =
+            Set.of("icu_locale", "collation_version", "oid", "location");
+    private static final Set<String> LOCALES = Set.of("c", "posix", "c.utf-8", "c.utf8");
+
+    /// Without those that say DEFAULT.
+    private final Map<String, Option> options = new TreeMap<>();
+
+    DatabaseOptions(List<Option> written, boolean isCreate) {
+        Set<String> seen = new TreeSet<>();
+        for (Option option : written) {
+            String name = option.name();
+            if (isCreate && UNSUPPORTED.contains(name)) {
+                throw DdlErrors.unsupported(
+                        name.toUpperCase(Locale.ROOT) + " of a database", option.position());
+            }
+            if (!OF_ALTER.contains(name) && !(isCreate && OF_CREATE_ONLY.contains(name))) {
+                throw error(
+                        ErrorCode.SYNTAX_ERROR, "option \"" + name + "\" not recognized", option);
+            }
+            if (!seen.add(name)) {
+                throw error(ErrorCode.SYNTAX_ERROR, "conflicting or redundant options", option);
+            }
+            if (option.value() != null) {
+                check(option);
+                options.put(name, option);
+            }
+        }
+    }
+
+    String template() {
+        Option template = options.get("template");
+        return template == null ? DatabaseDescriptor.DEFAULT_TEMPLATE : template.text();
+    }
+
+    @Nullable Name owner() {
+        Option owner = options.get("owner");
+        return owner == null ? null : new Name(owner.text(), owner.position());
+    }
+
+    DatabaseDescriptor applyTo(DatabaseDescriptor database) {
+        Option limit = options.get("connection_limit");
+        Option allows = options.get("allow_connections");
+        Option isTemplate = options.get("is_template");
+        return database.withOptions(
+                limit == null ? database.connectionLimit() : limitOf(limit),
+                allows == null ? database.allowsConnections() : allows.flag(),
+                isTemplate == null ? database.isTemplate() : isTemplate.flag());
+    }
+
+    private static int limitOf(Option option) {
+        if (!option.text().matches("-?[0-9]{1,9}")) {
+            throw error(
+                    ErrorCode.SYNTAX_ERROR, "connection_limit requires an integer value", option);
+        }
+        int limit = Integer.parseInt(option.text());
+        if (limit < -1) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE, "invalid connection limit: " + limit);
+        }
+        return limit;
+    }
+
+    private static void check(Option option) {
+        String text = option.text();
+        String word = text.toLowerCase(Locale.ROOT);
+        switch (option.name()) {
+            case "encoding" -> {
+                if (!Set.of("utf8", "unicode", "6").contains(word.replaceAll("[-_]", ""))) {
+                    throw error(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "encoding \"" + text + "\" is not supported",
+                                    option)
+                            .withHint("Every database has the encoding UTF8.");
+                }
+            }
+            case "locale", "lc_collate", "lc_ctype" -> {
+                if (!LOCALES.contains(word)) {
+                    throw error(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "locale \"" + text + "\" is not supported",
+                                    option)
+                            .withHint(
+                                    "Every database sorts text by code point. Use the locale C, or leave the option out.");
+                }
+            }
+            case "locale_provider" -> {
+                if (!word.equals("libc")) {
+                    throw DdlErrors.unsupported("locale provider " + text, option.position());
+                }
+            }
+            case "tablespace" -> {
+                if (!text.equals("pg_default")) {
+                    throw new QuorateException(
+                            ErrorCode.UNDEFINED_OBJECT,
+                            "tablespace \"" + text + "\" does not exist");
+                }
+            }
+            case "strategy" -> {
+                // Both give the same database.
+                if (!word.equals("wal_log") && !word.equals("file_copy")) {
+                    throw new QuorateException(
+                                    ErrorCode.INVALID_PARAMETER_VALUE,
+                                    "invalid create database strategy \"" + text + "\"")
+                            .withHint("Valid strategies are \"wal_log\" and \"file_copy\".");
+                }
+            }
+            default -> {
+                // Checked where it is used.
+            }
+        }
+    }
+
+    private static QuorateException error(ErrorCode code, String message, Option option) {
+        return new QuorateException(code, message).withPosition(option.position());
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorate.sql.ddl.database;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor.Extension;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.Option;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE EXTENSION, and the lookups for DROP and COMMENT.
+public final class Extensions {
+    private Extensions() {}
+
+    public static void create(ObjectStatement.CreateExtension statement, DdlSession session) {
+        String name = statement.name().text();
+        SchemaTransaction changes = session.changes();
+        if (changes.open().database().extension(name) != null) {
+            String message = "extension \"" + name + "\" already exists";
+            if (!statement.ifNotExists()) {
+                throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
+            }
+            session.notice("42710", message + ", skipping");
+            return;
+        }
+        AvailableExtension available = AvailableExtension.named(name);
+        if (available == null) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "extension \"" + name + "\" is not available")
+                    .withHint("The view pg_available_extensions lists those that are.");
+        }
+        String namespace = null;
+        for (Option option : statement.options()) {
+            if (option.name().equals("schema")) {
+                namespace = option.text();
+            } else if (option.name().equals("version")
+                    && !option.text().equals(available.version())) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_PARAMETER_VALUE,
+                        "extension \"%s\" has no installation script nor update path for version \"%s\""
+                                .formatted(name, option.text()));
+            }
+        }
+        Extension extension =
+                available == AvailableExtension.PLPGSQL
+                        ? language(namespace)
+                        : new Extension(
+                                session.newId(),
+                                name,
+                                namespaceOid(
+                                        namespace == null ? session.creationSchema() : namespace,
+                                        changes.open()));
+        DatabaseDescriptor database = changes.open().database();
+        changes.put(
+                database.withExtensions(
+                        Stream.concat(database.extensions().stream(), Stream.of(extension))
+                                .toList()));
+        if (available == AvailableExtension.PGCRYPTO) {
+            session.notice("01000", "extension \"pgcrypto\" provides only gen_random_uuid()");
+        }
+    }
+
+    private static Extension language(@Nullable String namespace) {
+        if (namespace != null && !namespace.equals(Schema.PG_CATALOG)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "extension \"plpgsql\" must be installed in schema \"pg_catalog\"");
+        }
+        return DatabaseDescriptor.PLPGSQL;
+    }
+
+    private static long namespaceOid(String name, Schema schema) {
+        if (name.equals(Schema.PG_CATALOG)) {
+            return DatabaseDescriptor.PLPGSQL.namespace();
+        }
+        DdlErrors.requireSchema(name, schema, 0);
+        NamespaceDescriptor namespace = schema.namespace(name);
+        if (namespace == null || Schema.isTemporary(name)) {
+            throw new QuorateException(
+                    ErrorCode.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + name);
+        }
+        return namespace.oid();
+    }
+
+    /// Throws UNDEFINED_OBJECT if it is not installed.
+    public static Extension require(String name, Schema schema) {
+        Extension extension = schema.database().extension(name);
+        if (extension == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT, "extension \"" + name + "\" does not exist");
+        }
+        return extension;
+    }
+
+    /// Removes one whose dependents are gone.
+    public static void remove(Extension extension, SchemaTransaction changes) {
+        changes.comment(new CommentTarget(CommentTarget.EXTENSION, extension.oid(), 0), null);
+        DatabaseDescriptor database = changes.open().database();
+        changes.put(
+                database.withExtensions(
+                        database.extensions().stream()
+                                .filter(each -> !each.equals(extension))
+                                .toList()));
+    }
+}

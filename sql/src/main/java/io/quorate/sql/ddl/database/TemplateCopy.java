@@ -1,0 +1,105 @@
+package io.quorate.sql.ddl.database;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Renumbering;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.RowTarget;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.stored.BoundIds;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Copies the objects and rows of a database into a new one. The objects get new ids. Rows and index
+/// entries hold no ids of types, so they are copied as bytes under the new key prefixes.
+final class TemplateCopy {
+    private final Schema template;
+    private final SchemaObjects objects;
+    private final Renumbering numbers;
+
+    TemplateCopy(Schema template, ClusterMeta meta) {
+        this.template = template;
+        objects = template.catalog().objects(template.databaseOid());
+        objects.tables().values().forEach(TemplateCopy::refuseStoredIds);
+        List<Record> roots = new ArrayList<>(template.database().extensions());
+        roots.add(objects);
+        numbers = new Renumbering(roots, meta::allocateIds);
+    }
+
+    /// Such values would name the objects of the template.
+    private static void refuseStoredIds(TableDescriptor table) {
+        for (ColumnDescriptor column : table.columns()) {
+            if (BoundIds.holdsIds(column.type())) {
+                throw new QuorateException(
+                                ErrorCode.FEATURE_NOT_SUPPORTED,
+                                "cannot copy a database that has a column of type "
+                                        + column.type().format())
+                        .withDetail(
+                                "Table \""
+                                        + table.name()
+                                        + "\" has one, and the copy's objects get new OIDs.")
+                        .withHint("Copy it with pg_dump.");
+            }
+        }
+    }
+
+    DatabaseDescriptor descriptor(long oid, String name) {
+        return numbers.apply(template.database().copyAs(oid, name), (sql, _) -> sql);
+    }
+
+    void writeTo(DatabaseDescriptor database, SchemaTransaction changes, Sequences sequences) {
+        SchemaObjects copies =
+                numbers.apply(objects, new BoundIds(template, numbers::id)::replaceIn);
+        changes.changeIn(database.oid(), out -> out.putAll(copies), _ -> copies);
+        Transaction transaction = changes.transaction();
+        for (SequenceDescriptor sequence : objects.sequences().values()) {
+            sequences.copyPosition(
+                    sequence, copyOf(sequence.oid(), copies.sequences()), transaction);
+        }
+        // The transaction's snapshot moves only at the end, so all tables are read at one
+        // timestamp.
+        RowTarget target = changes.newPieces();
+        for (TableDescriptor table : objects.tables().values()) {
+            List<ByteSlice> from = Keys.prefixesOf(table);
+            List<ByteSlice> to = Keys.prefixesOf(copyOf(table.oid(), copies.tables()));
+            for (int i = 0; i < from.size(); i++) {
+                copyKeys(transaction, from.get(i), to.get(i), target);
+            }
+        }
+        target.finish();
+    }
+
+    private <T> T copyOf(long oid, Map<Long, T> copies) {
+        return Check.present(copies.get(numbers.id(oid)), "every object is copied");
+    }
+
+    private static void copyKeys(
+            Transaction source, ByteSlice from, ByteSlice to, RowTarget target) {
+        try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {
+            for (KeyValue row = rows.next(); row != null; row = rows.next()) {
+                ByteWriter key = new ByteWriter(row.key().length());
+                key.putRaw(to);
+                key.putRaw(row.key().slice(from.length()));
+                target.transaction().put(key.toSlice(), row.value());
+                target.endRow();
+                Cancellation.check();
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.Constraint.SequenceOption;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
+import java.util.List;
+
+/// ALTER SEQUENCE, and what other statements change in sequences. All of it is transactional: a restart
+/// gives the sequence a new counter, which other sessions use once the change is committed.
+public final class SequenceChanges {
+
+    private final DdlSession session;
+
+    public SequenceChanges(DdlSession session) {
+
+        this.session = session;
+    }
+
+    public void alter(ObjectStatement.AlterSequence statement) {
+        QualifiedName name = statement.name();
+        Schema schema = session.changes().open();
+        String namespace = ObjectNames.schemaOf(name);
+        SequenceDescriptor sequence =
+                schema.findSequence(namespace, name.last(), session.searchPath());
+        if (sequence != null) {
+            alter(sequence, statement.options());
+        } else if (Relations.find(name, session) != null
+                || schema.findTableOfIndex(namespace, name.last(), session.searchPath()) != null) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a sequence");
+        } else if (statement.ifExists()) {
+            session.notice("00000", "relation \"" + name.last() + "\" does not exist, skipping");
+        } else {
+            throw noRelation(name);
+        }
+    }
+
+    void alter(SequenceDescriptor old, List<SequenceOption> options) {
+        SequenceDescriptor sequence = SequenceBuilder.withOptions(old, options, false);
+        Long first = SequenceBuilder.restartValue(options, sequence);
+        if (first != null) {
+            sequence = restarted(sequence, first);
+        } else if (sequence.minimum() > old.minimum() || sequence.maximum() < old.maximum()) {
+            SequenceBuilder.requireInBounds("RESTART", session.positionOf(old).value(), sequence);
+        }
+        session.changes().put(withOwner(sequence, options));
+    }
+
+    /// TRUNCATE … RESTART IDENTITY.
+    public void restartOwnedBy(TableDescriptor table) {
+        for (SequenceDescriptor sequence : List.copyOf(session.changes().open().sequences())) {
+            if (sequence.ownerTable() == table.oid()) {
+                session.changes().put(restarted(sequence, sequence.start()));
+            }
+        }
+    }
+
+    private SequenceDescriptor restarted(SequenceDescriptor sequence, long first) {
+        return sequence.withRestart(new SequenceDescriptor.Restart(session.newId(), first));
+    }
+
+    /// Applies OWNED BY, for CREATE and ALTER SEQUENCE.
+    public SequenceDescriptor withOwner(SequenceDescriptor sequence, List<SequenceOption> options) {
+        for (SequenceOption option : options) {
+            if (option instanceof SequenceOption.SequenceName) {
+                throw new QuorateException(
+                                ErrorCode.SYNTAX_ERROR, "invalid sequence option SEQUENCE NAME")
+                        .withPosition(option.position());
+            }
+            if (option instanceof SequenceOption.OwnedBy owned) {
+                refuseIdentity(sequence);
+                return owned.column() == null
+                        ? sequence.withOwner(0, 0)
+                        : ownedBy(sequence, owned.column());
+            }
+        }
+        return sequence;
+    }
+
+    private SequenceDescriptor ownedBy(SequenceDescriptor sequence, QualifiedName column) {
+        if (column.qualifier().isEmpty()) {
+            throw new QuorateException(ErrorCode.SYNTAX_ERROR, "invalid OWNED BY option")
+                    .withHint("Specify OWNED BY table.column or OWNED BY NONE.");
+        }
+        QualifiedName name = new QualifiedName(column.qualifier(), column.position());
+        TableDescriptor table = Relations.findTable(name, session);
+        if (table == null) {
+            throw noRelation(name);
+        }
+        if (!table.schema().equals(sequence.schema())) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "sequence must be in same schema as table it is linked to");
+        }
+        return sequence.withOwner(table.oid(), ColumnChanges.columnOf(table, column.last()).id());
+    }
+
+    private void refuseIdentity(SequenceDescriptor sequence) {
+        TableDescriptor owner = session.changes().known().table(sequence.ownerTable());
+        if (owner != null && sequence.isIdentityOf(owner)) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot change ownership of identity sequence")
+                    .withDetail(
+                            "Sequence \""
+                                    + sequence.name()
+                                    + "\" is linked to table \""
+                                    + owner.name()
+                                    + "\".");
+        }
+    }
+
+    private static QuorateException noRelation(QualifiedName name) {
+        return new QuorateException(
+                ErrorCode.UNDEFINED_TABLE,
+                "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorate.sql.stored;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.type.SqlType;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+
+/// Replaces the object ids in bound SQL, for the copy of a database.
+public final class BoundIds {
+    private final Schema schema;
+    private final LongUnaryOperator ids;
+
+    /// @param schema in which the old ids resolve
+    public BoundIds(Schema schema, LongUnaryOperator ids) {
+        this.schema = schema;
+        this.ids = ids;
+    }
+
+    /// @param sql an expression, or the query of a view
+    public String replaceIn(String sql, boolean isQuery) {
+        if (UnboundText.isMarked(sql) || !sql.contains(BoundSql.SCHEMA)) {
+            return sql;
+        }
+        return isQuery
+                ? AstPrinter.query(Trees.rewrite((Query) Parser.parseStatement(sql), this::replace))
+                : AstPrinter.expression(Trees.rewrite(Parser.parseExpression(sql), this::replace));
+    }
+
+    /// Whether values of the type are, or contain, ids of objects in a database.
+    public static boolean holdsIds(SqlType type) {
+        SqlType element = type.element();
+        return Dependencies.OBJECT_TYPES.contains(type.oid())
+                || (element != null && holdsIds(element))
+                || type.fields().stream().anyMatch(field -> holdsIds(field.type()));
+    }
+
+    private Node replace(Node node) {
+        BoundSql.Form form = BoundSql.read(node);
+        if (form instanceof BoundSql.Value value) {
+            return BoundSql.write(replace(value));
+        }
+        if (form instanceof BoundSql.CompositeRow row) {
+            Map<Integer, Expression> fields = new TreeMap<>(row.fields());
+            fields.replaceAll((_, field) -> Trees.rewrite(field, this::replace));
+            return BoundSql.write(new BoundSql.CompositeRow(id(row.typeOid()), fields));
+        }
+        if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
+            return new TypeName(
+                    BoundSql.name(id(BoundSql.id(type.name()))),
+                    type.modifiers(),
+                    type.arrayBounds(),
+                    type.intervalFields(),
+                    type.setOf(),
+                    0);
+        }
+        BoundSql.FieldId old =
+                node instanceof Expression.Accessor.Field field
+                        ? BoundSql.FieldId.parse(field.name())
+                        : null;
+        if (old != null) {
+            return new Expression.Accessor.Field(
+                    new BoundSql.FieldId(id(old.typeOid()), old.number()).text(), 0);
+        }
+        return node;
+    }
+
+    private BoundSql.Value replace(BoundSql.Value value) {
+        Expr.Constant constant = value.decode(schema);
+        if (!holdsIds(constant.type())) {
+            return new BoundSql.Value(id(value.typeOid()), value.typmod(), value.data());
+        }
+        if (constant.value() instanceof Long oid) {
+            return BoundSql.Value.of(constant.type(), ids.applyAsLong(oid));
+        }
+        throw new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED,
+                "cannot copy a definition with a constant of type " + constant.type().format());
+    }
+
+    private int id(int old) {
+        return (int) ids.applyAsLong(old);
+    }
+}

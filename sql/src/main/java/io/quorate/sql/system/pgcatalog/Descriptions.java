@@ -1,0 +1,72 @@
+package io.quorate.sql.system.pgcatalog;
+
+import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.Schema;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The comments of a database: the stored ones, and those that objects begin with.
+public final class Descriptions {
+    private static final Map<String, Long> CATALOGS =
+            Map.of(
+                    "pg_class",
+                    CommentTarget.RELATION,
+                    "pg_constraint",
+                    CommentTarget.CONSTRAINT,
+                    "pg_namespace",
+                    CommentTarget.NAMESPACE,
+                    "pg_type",
+                    CommentTarget.TYPE,
+                    "pg_extension",
+                    CommentTarget.EXTENSION,
+                    "pg_database",
+                    CommentTarget.DATABASE,
+                    "pg_authid",
+                    CommentTarget.ROLE);
+
+    private Descriptions() {}
+
+    /// Without those of shared objects.
+    static Map<CommentTarget, String> all(Schema schema) {
+        Map<CommentTarget, String> all = initial(schema);
+        all.putAll(schema.comments());
+        all.entrySet().removeIf(each -> each.getKey().isShared() || each.getValue().isEmpty());
+        return all;
+    }
+
+    /// @param catalog the system catalog that lists the object; null for whichever
+    public static @Nullable String find(
+            Schema schema, @Nullable String catalog, long oid, int column) {
+        for (Map.Entry<String, Long> each : CATALOGS.entrySet()) {
+            if (catalog == null || catalog.equals(each.getKey())) {
+                CommentTarget target = new CommentTarget(each.getValue(), oid, column);
+                String text = schema.comments().get(target);
+                if (text == null && target.hasInitialComment()) {
+                    text = initial(schema).get(target);
+                }
+                if (text != null && !text.isEmpty()) {
+                    return text;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Map<CommentTarget, String> initial(Schema schema) {
+        Map<CommentTarget, String> initial = new TreeMap<>();
+        if (schema.namespaces().stream().anyMatch(each -> each.oid() == Schema.PUBLIC_OID)) {
+            initial.put(
+                    new CommentTarget(CommentTarget.NAMESPACE, Schema.PUBLIC_OID, 0),
+                    "standard public schema");
+        }
+        for (DatabaseDescriptor.Extension extension : schema.database().extensions()) {
+            initial.put(
+                    new CommentTarget(CommentTarget.EXTENSION, extension.oid(), 0),
+                    AvailableExtension.of(extension).comment());
+        }
+        return initial;
+    }
+}
