@@ -10,7 +10,7 @@ final class CopyHints {
     static final String BYTE_ORDER_MARK =
             "The data begins with a byte order mark. Save the file as UTF-8 without one, or skip its first line with HEADER.";
 
-    private static final String DELIMITERS = ",;\t|";
+    private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
 
     private CopyHints() {}
 
@@ -35,7 +35,7 @@ final class CopyHints {
     /// @param fieldCount how many fields the line has with a delimiter
     static @Nullable String ofFieldCount(
             int columns, CopyOptions options, ToIntFunction<Character> fieldCount) {
-        for (char delimiter : DELIMITERS.toCharArray()) {
+        for (char delimiter : DELIMITERS) {
             if (columns > 1 && fieldCount.applyAsInt(delimiter) == columns) {
                 String spelled = delimiter == '\t' ? "E'\\t'" : "'" + delimiter + "'";
                 String format = delimiter != '\t' && !options.csv() ? "FORMAT csv, " : "";
