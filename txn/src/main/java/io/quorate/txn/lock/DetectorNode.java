@@ -1,32 +1,38 @@
 package io.quorate.txn.lock;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DetectorHost;
+import io.quorate.txn.api.WaitGraph;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A node's share in finding deadlocks: it tells the host of its waiters, and is the host itself where
-/// it leads the oracle's group.
+/// A node's part in deadlock detection: it reports its waiters to the host, and is the host while it leads the
+/// oracle's group.
 ///
-/// Nothing here is needed for safety. When the host changes, the new one learns the waits within one
-/// slice of waiting; when it cannot be reached, waiters wait until their timeout.
-public final class DetectorNode {
+/// Nothing here is needed for safety. A new host learns all waits within one slice of waiting; while there is none,
+/// waiters wait until their timeout.
+public final class DetectorNode implements WaitGraph {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long CALL_NANOS = 200 * NANOS_PER_MILLI;
 
     private final Env env;
     private final DetectorHost host;
-    private final Service<DetectorRequest, DetectorReply> service = DetectorCodecs.service();
+    private final Service<DetectorRequest, Verdict> service = DetectorCodecs.service();
+    private final Map<Timestamp, RowWait> rowWaits = new ConcurrentSkipListMap<>();
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Guarded by `lock`.
     private final DeadlockDetector detector = new DeadlockDetector();
+
+    private volatile Function<Timestamp, Waiter> waiterOf = Waiter::of;
 
     public DetectorNode(Env env, DetectorHost host) {
         this.env = env;
@@ -35,53 +41,75 @@ public final class DetectorNode {
         env.metrics().gauge("quorate_txn_waiters", this::waiters);
     }
 
-    /// Tells the host that `waiter` waits for `holder`, for `ttlMillis` unless told again. Returns a
-    /// circle in which the waiter has to give way, or nothing.
     List<Timestamp> waits(Timestamp waiter, Timestamp holder, long ttlMillis) {
-        DetectorReply reply = ask(new DetectorRequest.Waits(waiter, holder, ttlMillis));
-        return reply instanceof DetectorReply.Deadlock(List<Timestamp> circle) ? circle : List.of();
+        return waits(waiter, List.of(holder), ttlMillis);
     }
 
-    void waitsNoMore(Timestamp waiter) {
+    /// Reports that a transaction waits for the holders of a row lock, for `ttlMillis` unless repeated. If it has to
+    /// give up, returns the transactions of the cycle, beginning with its own; otherwise nothing.
+    List<Timestamp> waits(Timestamp transaction, List<Timestamp> holders, long ttlMillis) {
+        RowWait before = rowWaits.get(transaction);
+        Waiter waiter = before == null ? waiterOf.apply(transaction) : before.waiter();
+        rowWaits.put(transaction, new RowWait(waiter, List.copyOf(holders)));
+        List<Blocker> blockers = holders.stream().<Blocker>map(Blocker.RowHolder::new).toList();
+        if (waits(waiter, blockers, ttlMillis) instanceof Verdict.Deadlock(List<Waiter> cycle)) {
+            rowWaits.remove(transaction);
+            return cycle.stream().flatMap(each -> each.transactions().stream().limit(1)).toList();
+        }
+        return List.of();
+    }
+
+    void waitsNoMore(Timestamp transaction) {
+        RowWait ended = rowWaits.remove(transaction);
+        if (ended != null) {
+            waitsNoMore(ended.waiter());
+        }
+    }
+
+    @Override
+    public void identifyWaiters(Function<Timestamp, Waiter> waiterOf) {
+        this.waiterOf = waiterOf;
+    }
+
+    @Override
+    public Verdict waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) {
+        return ask(new DetectorRequest.Waits(waiter, blockers, ttlMillis));
+    }
+
+    @Override
+    public void waitsNoMore(Waiter waiter) {
         ask(new DetectorRequest.WaitsNoMore(waiter));
     }
 
-    private DetectorReply ask(DetectorRequest request) {
-        @Nullable NodeId at = host.node();
-        if (at == null) {
-            return new DetectorReply.NotHost();
-        }
-        if (at.equals(env.node())) {
-            return handle(request);
-        }
-        return switch (env.network().call(at, service, request, CALL_NANOS)) {
-            case CallResult.Answered<DetectorReply>(DetectorReply reply) -> reply;
-            case CallResult.NotSent<DetectorReply> _ -> new DetectorReply.NotHost();
-            case CallResult.NoAnswer<DetectorReply> _ -> new DetectorReply.NotHost();
-        };
+    @Override
+    public List<RowWait> rowWaits() {
+        return List.copyOf(rowWaits.values());
     }
 
-    private DetectorReply handle(DetectorRequest request) {
+    private Verdict ask(DetectorRequest request) {
+        @Nullable NodeId at = host.node();
+        if (at == null || at.equals(env.node())) {
+            return handle(request);
+        }
+        return env.network().call(at, service, request, CALL_NANOS)
+                        instanceof CallResult.Answered<Verdict>(Verdict verdict)
+                ? verdict
+                : new Verdict.KeepWaiting();
+    }
+
+    private Verdict handle(DetectorRequest request) {
         if (!env.node().equals(host.node())) {
-            return new DetectorReply.NotHost();
+            return new Verdict.KeepWaiting();
         }
         lock.lock();
         try {
             return switch (request) {
-                case DetectorRequest.Waits(Timestamp waiter, Timestamp holder, long ttlMillis) -> {
-                    long now = env.clock().nanos();
-                    List<Timestamp> circle =
-                            detector.register(waiter, holder, now, ttlMillis * NANOS_PER_MILLI);
-                    Check.that(
-                            circle.isEmpty() || circle.getFirst().equals(waiter),
-                            "a circle begins with whom it is told to");
-                    yield circle.isEmpty()
-                            ? new DetectorReply.KeepWaiting()
-                            : new DetectorReply.Deadlock(circle);
-                }
-                case DetectorRequest.WaitsNoMore(Timestamp waiter) -> {
+                case DetectorRequest.Waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) ->
+                        detector.register(
+                                waiter, blockers, env.clock().nanos(), ttlMillis * NANOS_PER_MILLI);
+                case DetectorRequest.WaitsNoMore(Waiter waiter) -> {
                     detector.remove(waiter);
-                    yield new DetectorReply.KeepWaiting();
+                    yield new Verdict.KeepWaiting();
                 }
             };
         } finally {

@@ -1,12 +1,14 @@
 package io.quorate.txn.lock;
 
-import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.WaitGraph.Blocker;
+import io.quorate.txn.api.WaitGraph.Waiter;
+import java.util.List;
 
-/// What nodes tell the node that hosts the deadlock detector.
+/// What nodes tell the node that hosts the deadlock detector. Answered by a
+/// [io.quorate.txn.api.WaitGraph.Verdict].
 sealed interface DetectorRequest {
-    /// Answered by [DetectorReply.KeepWaiting], [DetectorReply.Deadlock] or [DetectorReply.NotHost].
-    record Waits(Timestamp waiter, Timestamp holder, long ttlMillis) implements DetectorRequest {}
+    record Waits(Waiter waiter, List<Blocker> blockers, long ttlMillis)
+            implements DetectorRequest {}
 
-    /// Answered by [DetectorReply.KeepWaiting] or [DetectorReply.NotHost].
-    record WaitsNoMore(Timestamp waiter) implements DetectorRequest {}
+    record WaitsNoMore(Waiter waiter) implements DetectorRequest {}
 }
