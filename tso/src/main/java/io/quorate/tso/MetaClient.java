@@ -5,6 +5,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
+import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
@@ -16,13 +17,19 @@ final class MetaClient implements ClusterMeta {
     private final NodeDirectory directory;
     private final ClusterNodes membership;
     private final OracleChannel channel;
+    private final LockAuthority lockAuthority;
 
     MetaClient(
-            NodeId node, NodeDirectory directory, ClusterNodes membership, OracleChannel channel) {
+            NodeId node,
+            NodeDirectory directory,
+            ClusterNodes membership,
+            OracleChannel channel,
+            LockAuthority lockAuthority) {
         this.node = node;
         this.directory = directory;
         this.membership = membership;
         this.channel = channel;
+        this.lockAuthority = lockAuthority;
     }
 
     @Override
@@ -72,6 +79,11 @@ final class MetaClient implements ClusterMeta {
     @Override
     public ClusterNodes membership() {
         return membership;
+    }
+
+    @Override
+    public LockAuthority lockAuthority() {
+        return lockAuthority;
     }
 
     private static Error unexpected(TsoReply reply) {

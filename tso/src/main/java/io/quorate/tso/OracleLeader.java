@@ -180,6 +180,15 @@ final class OracleLeader {
         };
     }
 
+    /// Replicates a command in one term only. Null unless it is known to be applied.
+    @Nullable MetaResult applyIn(long term, MetaCommand command) {
+        ProposeResult proposed =
+                replica.group()
+                        .propose(term, MetaCommands.encode(command))
+                        .await(env, PATIENCE_NANOS);
+        return proposed instanceof ProposeResult.Applied(_, _, MetaResult result) ? result : null;
+    }
+
     private static TsoReply replyOf(MetaResult result) {
         return switch (result) {
             case MetaResult.Ids(long first) -> new TsoReply.Ids(first);
@@ -190,6 +199,7 @@ final class OracleLeader {
             case MetaResult.Released() -> new TsoReply.Released();
             case MetaResult.NodesChanged(NodeOutcome outcome) -> new TsoReply.NodesChanged(outcome);
             case MetaResult.LimitRaised _ -> throw Check.unreachable("no node asks for the limit");
+            case MetaResult.LockLeases _ -> throw Check.unreachable("lock leases are local");
             case MetaResult.Nothing() -> throw Check.unreachable("a command is never empty");
         };
     }

@@ -39,7 +39,13 @@ public final class TsoNode {
         channel = new OracleChannel(env, replica, leader, () -> candidates(store, directory));
         oracle = new OracleClient(env, channel);
         registry = new NodeRegistry(env, store, directory, channel);
-        meta = new MetaClient(env.node(), directory, registry, channel);
+        meta =
+                new MetaClient(
+                        env.node(),
+                        directory,
+                        registry,
+                        channel,
+                        new LockLeases(replica, leader, this::leader));
     }
 
     /// Who may lead the oracle: the live nodes that say that they vote in its group, or else anybody.

@@ -36,6 +36,11 @@ public interface ClusterMeta {
         return membership == null ? nodes() : membership.currentMap().members();
     }
 
+    /// Null where this node is the only one, so that its locks need no leases that outlive it.
+    default @Nullable LockAuthority lockAuthority() {
+        return null;
+    }
+
     /// The answer to a renewal.
     sealed interface SchemaLease {
         /// Transactions planned against the version may commit at timestamps up to `until`.

@@ -1,8 +1,10 @@
 package io.quorate.tso.meta;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.nodes.NodeChange;
+import java.util.List;
 
 /// One entry of the oracle's Raft log. Each is answered by the [MetaResult] named in its comment.
 public sealed interface MetaCommand {
@@ -25,4 +27,7 @@ public sealed interface MetaCommand {
 
     /// Answered by [MetaResult.NodesChanged].
     record ChangeNodes(NodeChange change) implements MetaCommand {}
+
+    /// Answered by [MetaResult.LockLeases].
+    record ChangeLockLeases(List<Lease> added, List<Long> removed) implements MetaCommand {}
 }

@@ -5,8 +5,12 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.NodeId;
+import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.nodes.NodeChange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 
 /// The bytes of a [MetaCommand] in the log: a version, the kind, the fields. Described in
 /// `docs/storage-format.md`.
@@ -47,6 +51,12 @@ public final class MetaCommands {
                 out.putByte(6);
                 change.write(out);
             }
+            case MetaCommand.ChangeLockLeases(List<Lease> added, List<Long> removed) -> {
+                out.putByte(20);
+                writeLeases(added, out);
+                out.putVarInt(removed.size());
+                removed.forEach(out::putLong);
+            }
         }
         return out.toSlice();
     }
@@ -74,9 +84,35 @@ public final class MetaCommands {
                             new MetaCommand.ReleaseLeases(
                                     new NodeId(in.getVarInt()), in.getVarLong());
                     case 6 -> new MetaCommand.ChangeNodes(NodeChange.read(in));
+                    case 20 -> new MetaCommand.ChangeLockLeases(readLeases(in), readIds(in));
                     default -> throw new CorruptBytes("no entry of the oracle has kind " + kind);
                 };
         in.expectEnd();
         return command;
+    }
+
+    static void writeLeases(Collection<Lease> leases, ByteWriter out) {
+        out.putVarInt(leases.size());
+        for (Lease lease : leases) {
+            out.putLong(lease.id());
+            out.putVarInt(lease.node().value());
+            out.putByte(lease.space());
+        }
+    }
+
+    static List<Lease> readLeases(ByteReader in) {
+        List<Lease> leases = new ArrayList<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            leases.add(new Lease(in.getLong(), new NodeId(in.getVarInt()), in.getByte()));
+        }
+        return leases;
+    }
+
+    private static List<Long> readIds(ByteReader in) {
+        List<Long> ids = new ArrayList<>();
+        for (int left = in.getCount(); left > 0; left--) {
+            ids.add(in.getLong());
+        }
+        return ids;
     }
 }

@@ -17,7 +17,7 @@ final class MetaFile {
     /// "QTSO".
     private static final int MAGIC = 0x5154_534f;
 
-    /// 2: the members of the group. 3: the cluster map.
+    /// 2: the members of the group. 3: the cluster map and the lock leases.
     private static final int VERSION = 3;
 
     private final WholeFile file;

@@ -1,6 +1,7 @@
 package io.quorate.tso.meta;
 
 import io.quorate.tso.api.ClusterMeta.OldLease;
+import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
@@ -21,6 +22,8 @@ public sealed interface MetaResult {
     record Released() implements MetaResult {}
 
     record NodesChanged(NodeOutcome outcome) implements MetaResult {}
+
+    record LockLeases(List<Lease> leases) implements MetaResult {}
 
     /// The first entry of a leader's term, which says nothing.
     record Nothing() implements MetaResult {}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The oracle's state on its way to another replica: one piece, described in `docs/rpc.md`.
 record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
         implements SnapshotSource {
-    /// 2: the cluster map. A snapshot of version 1 may still wait on disk to be installed.
+    /// 2: the cluster map and the lock leases. A snapshot of version 1 may still wait on disk to be installed.
     private static final int VERSION = 2;
 
     static ByteSlice encode(MetaState state) {

@@ -6,6 +6,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
+import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
@@ -28,6 +29,8 @@ final class MetaState {
 
     /// End of the lease by node and schema version.
     private final SortedMap<NodeId, SortedMap<Long, Timestamp>> leases = new TreeMap<>();
+
+    private final SortedMap<Long, Lease> lockLeases = new TreeMap<>();
 
     private ClusterMap map = ClusterMap.EMPTY;
 
@@ -66,6 +69,11 @@ final class MetaState {
                     map = done.map();
                 }
                 yield new MetaResult.NodesChanged(outcome);
+            }
+            case MetaCommand.ChangeLockLeases(List<Lease> added, List<Long> removed) -> {
+                added.forEach(lease -> lockLeases.put(lease.id(), lease));
+                removed.forEach(lockLeases::remove);
+                yield new MetaResult.LockLeases(List.copyOf(lockLeases.values()));
             }
         };
     }
@@ -116,9 +124,10 @@ final class MetaState {
             });
         });
         map.write(out);
+        MetaCommands.writeLeases(lockLeases.values(), out);
     }
 
-    /// @param hasMap false for formats from before the cluster map
+    /// @param hasMap false for formats from before the cluster map and the lock leases
     static MetaState read(ByteReader in, boolean hasMap) {
         MetaState state = new MetaState();
         state.limitMillis = in.getVarLong();
@@ -135,6 +144,7 @@ final class MetaState {
         }
         if (hasMap) {
             state.map = ClusterMap.read(in);
+            MetaCommands.readLeases(in).forEach(lease -> state.lockLeases.put(lease.id(), lease));
         }
         return state;
     }
