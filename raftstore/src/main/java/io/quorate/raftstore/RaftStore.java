@@ -205,9 +205,40 @@ public final class RaftStore implements Closeable {
     /// anew, and it must be opened then rather than joined. That is hoped for as long as some group has
     /// not applied all that its log held when it was opened.
     public boolean isAwaited(GroupId group) {
-        return !log.unfinished().contains(group)
-                && log.unopened().contains(group)
-                && replicas.values().stream().anyMatch(Replica::isReplaying);
+        return !log.unfinished().contains(group) && log.unopened().contains(group) && isReplaying();
+    }
+
+    /// Whether some group has not applied all that its log held when it was opened.
+    public boolean isReplaying() {
+        return replicas.values().stream().anyMatch(Replica::isReplaying);
+    }
+
+    /// Deletes the logs of groups that were found at the start and never opened, which would keep their segments for
+    /// good. From then on this node [has left][#hasLeft] them. Not while groups are being opened.
+    public void discardUnopened() {
+        for (GroupId group : log.unopened()) {
+            if (!group.equals(GroupId.ORACLE)) {
+                logger.info("log of a former replica is discarded group={}", group);
+                note(log.discard(group));
+            }
+        }
+    }
+
+    /// Destroys this node's replica without asking its group, which has ceased to exist or can fill it again. Returns at
+    /// once. The replica hands out no snapshot that is taken after this call.
+    public void drop(GroupId group) {
+        Replica replica = replicas.get(group);
+        if (replica != null) {
+            loopOf(group).post(new LoopEvent.DropAsked(replica));
+        }
+    }
+
+    /// Drops a replica that [joined][#join], got no snapshot and has heard from no leader for long.
+    public void dropIfUnwanted(GroupId group) {
+        Replica replica = replicas.get(group);
+        if (replica != null) {
+            loopOf(group).post(new LoopEvent.DropIfUnwantedAsked(replica));
+        }
     }
 
     /// Tells `joiner` of groups that leaders keep sending messages of and that are not open here:

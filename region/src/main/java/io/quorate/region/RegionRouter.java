@@ -86,7 +86,7 @@ public final class RegionRouter implements RegionClient {
                         ? null
                         : new PreSplitter(
                                 this,
-                                management.allocateIds(),
+                                new RegionLeaders(env, this)::split,
                                 management.split().regionBytesMax());
     }
 
@@ -363,7 +363,12 @@ public final class RegionRouter implements RegionClient {
                         yield elsewhere(route, target, null);
                     }
                     mismatch.current().forEach(now -> cache.learn(now, target));
-                    yield new Next.TryAtOnce();
+                    // The cache takes nothing that overlaps a newer region, as a lagging replica's
+                    // answer may.
+                    RegionLocation next = cache.find(key);
+                    yield next != null && next.region().equals(route.region())
+                            ? elsewhere(route, target, null)
+                            : new Next.TryAtOnce();
                 }
                 case RegionError.RegionNotFound _ -> {
                     why = target + " has no replica of " + region;

@@ -1,6 +1,7 @@
 package io.quorate.region;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
@@ -12,6 +13,7 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
@@ -28,6 +30,9 @@ import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.known.MemoCache;
 import io.quorate.region.known.RowCache;
+import io.quorate.region.merge.Neighbour;
+import io.quorate.region.merge.ReshapeRequest;
+import io.quorate.region.replica.MergedReplicas;
 import io.quorate.region.replica.RegionRecords;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.region.replica.ReplicaContext;
@@ -44,8 +49,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,13 +78,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final TimestampCloser closer;
     private final WriteThrottle throttle;
     private final StoreRanges ranges;
+    private final MergedReplicas merged;
+    private final TimestampOracle oracle;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
             new ConcurrentSkipListMap<>();
 
-    /// One region is opened at a time.
-    private final ReentrantLock opening = new ReentrantLock();
-
     private volatile boolean closed;
+
+    /// Starts the rounds of merges; set by [#manage].
+    private volatile @Nullable Consumer<MergePolicy> mergeStarter;
 
     /// Ends what [#manage] started.
     private final List<Runnable> managers = new CopyOnWriteArrayList<>();
@@ -109,6 +116,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.engine = engine;
         this.options = options;
         ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
+        merged = new MergedReplicas(engine, ranges, this::mergedAway);
+        this.oracle = oracle;
         monitor = new EngineMonitor(env, engine);
         closer = new TimestampCloser(env, oracle, replicas);
         throttle = new WriteThrottle(env, monitor::backlog);
@@ -131,6 +140,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         new ComingAndGoing(),
                         flushLoop,
                         ranges,
+                        merged,
                         new ReentrantReadWriteLock(),
                         sweepLoop,
                         options.garbageMin());
@@ -158,11 +168,13 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     public void start() {
         List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
         ranges.own(found);
-        for (RegionDescriptor region : found) {
-            open(region, Timestamp.ZERO, Timestamp.ZERO, null);
-        }
+        // Snapshots are finished first: they may replace other replicas.
         for (GroupId group : groups.unfinished()) {
+            open(new RegionId(group.value()), null);
             join(group);
+        }
+        for (RegionDescriptor region : found) {
+            open(region.id(), null);
         }
         groups.onUnknownGroup(this::join);
         flushLoop.start();
@@ -181,27 +193,64 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         RegionDirectory.serve(env);
         DirectoryReporter reporter =
                 new DirectoryReporter(env, () -> locate(KeyRange.ALL), management.directoryHost());
-        managers.add(Periodic.start(env, "region-report", REPORT_NANOS, reporter::report)::stop);
+        repeat("region-report", REPORT_NANOS, reporter::report);
         throttle.listen();
-        managers.add(
-                Periodic.start(
-                                env,
-                                "region-backlog",
-                                WriteThrottle.ANNOUNCE_NANOS,
-                                () -> throttle.announce(management.nodes()))
-                        ::stop);
-        managers.add(
-                Periodic.start(env, "region-close", TimestampCloser.ROUND_NANOS, closer::round)
-                        ::stop);
-        Splitter splitter = new Splitter(env, this, replicas.values(), management);
-        managers.add(
-                Periodic.start(
-                                env,
-                                "region-split",
-                                management.split().roundNanos(),
-                                splitter::round)
-                        ::stop);
-        return new RegionRouter(env, this, management.nodes(), management);
+        repeat(
+                "region-backlog",
+                WriteThrottle.ANNOUNCE_NANOS,
+                () -> throttle.announce(management.nodes()));
+        repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
+        Splitter splitter = new Splitter(env, replicas, management);
+        repeat("region-split", management.split().roundNanos(), splitter::round);
+        RegionRouter router = new RegionRouter(env, this, management.nodes(), management);
+        serveMerges(management, splitter, new RegionLeaders(env, router));
+        return router;
+    }
+
+    /// From now on the regions that are led here take over small idle neighbours. Once, after [#manage].
+    public void startMerging(MergePolicy policy) {
+        Check.present(mergeStarter, "a store is managed before it merges").accept(policy);
+    }
+
+    /// A store takes part in the merges of others, and ends those that it inherits, even if it starts none.
+    private void serveMerges(
+            RegionManagement management, Splitter splitter, RegionLeaders leaders) {
+        SplitConfig config = management.split();
+        Merges merges = new Merges(env, engine, oracle, replicas, leaders);
+        Merger merger = new Merger(env, replicas, leaders, merges, config);
+        env.network().serve(Neighbour.SERVICE, (_, region) -> merger.describe(region));
+        env.network()
+                .serve(
+                        ReshapeRequest.SERVICE,
+                        (_, request) ->
+                                !closed
+                                        && switch (request) {
+                                            case ReshapeRequest.Log step -> merges.log(step);
+                                            case ReshapeRequest.Confirm confirm ->
+                                                    merges.confirm(confirm);
+                                            case ReshapeRequest.Split split ->
+                                                    splitter.split(split);
+                                        });
+        StaleReplicas stale =
+                new StaleReplicas(
+                        env,
+                        groups,
+                        replicas,
+                        merged,
+                        management.directoryHost(),
+                        this::discardUnopened);
+        repeat("region-stale", StaleReplicas.ROUND_NANOS, stale::round);
+        repeat("region-unmerge", config.roundNanos(), merges::recover);
+        mergeStarter =
+                policy -> {
+                    if (config.mergeIdleNanos() > 0) {
+                        repeat("region-merge", config.roundNanos(), () -> merger.round(policy));
+                    }
+                };
+    }
+
+    private void repeat(String name, long pauseNanos, Runnable round) {
+        managers.add(Periodic.start(env, name, pauseNanos, round)::stop);
     }
 
     @Override
@@ -216,7 +265,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         }
         RegionReplica replica = replicas.get(request.header().region());
         if (replica == null) {
-            return new RegionError.RegionNotFound(request.header().region());
+            return absent(request.header().region());
         }
         if (request instanceof RegionRequest.Prewrite prewrite && replica.isLeading()) {
             RegionError refusal = monitor.refusal();
@@ -233,6 +282,15 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             // The thread may be that of a statement, which survives other failed checks.
             throw broken.fatal();
         }
+    }
+
+    /// Names the successor of a region that was merged away.
+    private RegionError absent(RegionId region) {
+        ByteSlice start = RegionRecords.tombstone(engine, region);
+        RegionReplica successor = start == null ? null : replicaOf(start);
+        return successor == null
+                ? new RegionError.RegionNotFound(region)
+                : new RegionError.EpochNotMatch(List.of(successor.descriptor()));
     }
 
     @Override
@@ -328,11 +386,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 Timestamp newestRead,
                 Timestamp closedAt,
                 boolean parentLed) {
-            NodeId leader = parentLed ? env.node() : null;
+            Birth birth = new Birth(newestRead, closedAt, parentLed ? env.node() : null);
             env.tasks()
-                    .start(
-                            "open-regions",
-                            () -> born.forEach(r -> open(r, newestRead, closedAt, leader)));
+                    .start("open-regions", () -> born.forEach(region -> open(region.id(), birth)));
         }
 
         @Override
@@ -340,40 +396,78 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             replicas.remove(region);
             log.info("left region={}", region);
         }
+
+        @Override
+        public void lost(RegionId region) {
+            log.warn("replica joins anew, it lacks the source of a merge region={}", region);
+            groups.drop(region.group());
+        }
     }
 
+    /// What a region inherits from the one that it was split off.
+    ///
     /// @param leader who should lead it first; null if nobody in particular
-    private void open(
-            RegionDescriptor region,
-            Timestamp newestRead,
-            Timestamp closedAt,
-            @Nullable NodeId leader) {
-        opening.lock();
-        try {
-            if (closed || replicas.containsKey(region.id())) {
+    private record Birth(Timestamp newestRead, Timestamp closedAt, @Nullable NodeId leader) {}
+
+    private void mergedAway(RegionId region) {
+        RegionReplica replica = replicas.remove(region);
+        if (replica != null) {
+            replica.mergedAway();
+            groups.drop(region.group());
+        }
+    }
+
+    /// Opens a region if the engine still has it.
+    ///
+    /// @param birth null for one that was found at the start
+    private void open(RegionId id, @Nullable Birth birth) {
+        whileNothingChanges(() -> {
+            RegionDescriptor region = RegionRecords.descriptor(engine, id);
+            if (closed || replicas.containsKey(id)) {
                 // One that joined before the split came gets a snapshot.
                 return;
             }
-            if (groups.isDamaged(region.id().group())) {
+            if (region == null) {
+                ranges.release(id);
+            } else if (groups.isDamaged(id.group())
+                    || (birth != null
+                            && (groups.hasLeft(id.group()) || groups.group(id.group()) != null))) {
                 joinAnew(region);
-                return;
+            } else {
+                open(
+                        region,
+                        birth == null ? new Birth(Timestamp.ZERO, Timestamp.ZERO, null) : birth);
             }
-            RegionReplica replica = new RegionReplica(context, region, newestRead);
-            replica.closed().closeAt(closedAt, 0);
-            RaftGroup group =
-                    groups.open(
-                            region.id().group(),
-                            votersFrom(region.replicas(), leader),
-                            replica.stateMachine());
-            replica.open(group);
-            replicas.put(region.id(), replica);
-            if (replica.isSweepBehind()) {
-                sweepLoop.wanted(region.id());
-            }
-        } finally {
-            opening.unlock();
+        });
+    }
+
+    private void open(RegionDescriptor region, Birth birth) {
+        RegionReplica replica = new RegionReplica(context, region, birth.newestRead());
+        replica.closed().closeAt(birth.closedAt(), 0);
+        replica.open(
+                groups.open(
+                        region.id().group(),
+                        votersFrom(region.replicas(), birth.leader()),
+                        replica.stateMachine()));
+        replicas.put(region.id(), replica);
+        if (replica.isSweepBehind()) {
+            sweepLoop.wanted(region.id());
         }
         log.info("opened region={} epoch={} range={}", region.id(), region.epoch(), region.range());
+    }
+
+    private void discardUnopened() {
+        whileNothingChanges(groups::discardUnopened);
+    }
+
+    /// No other region is opened, joined or merged away meanwhile.
+    private void whileNothingChanges(Runnable body) {
+        merged.exclusive().lock();
+        try {
+            body.run();
+        } finally {
+            merged.exclusive().unlock();
+        }
     }
 
     /// Other stores made this one a member of a region. Until its snapshot came it is a replica that
@@ -384,22 +478,21 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             return;
         }
         RegionId id = new RegionId(group.value());
-        opening.lock();
-        try {
-            if (closed || replicas.containsKey(id) || groups.isAwaited(group)) {
-                return;
+        whileNothingChanges(() -> {
+            if (!closed
+                    && !replicas.containsKey(id)
+                    && !groups.isAwaited(group)
+                    && RegionRecords.tombstone(engine, id) == null) {
+                join(id);
             }
-            join(id);
-        } finally {
-            opening.unlock();
-        }
+        });
     }
 
-    /// The log lost something of the region, which waits for a snapshot now. Its records go, so that
+    /// The log lost or discarded something of the region, which waits for a snapshot now. Its records go, so that
     /// nothing relies on its data; that stays until other data takes its place.
     private void joinAnew(RegionDescriptor region) {
         log.warn(
-                "region joins anew, its log is damaged region={} epoch={} range={}",
+                "region joins anew, its log is damaged or gone region={} epoch={} range={}",
                 region.id(),
                 region.epoch(),
                 region.range());
@@ -410,7 +503,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         join(region.id());
     }
 
+    /// A replica that is still being destroyed is joined at the leader's next invitation.
     private void join(RegionId id) {
+        if (groups.group(id.group()) != null) {
+            return;
+        }
         RegionReplica replica = RegionReplica.unborn(context, id);
         replica.open(groups.join(id.group(), replica.stateMachine()));
         replicas.put(id, replica);
@@ -419,7 +516,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     private boolean hasAcceptedSnapshot(RegionId region) {
         RaftGroup group = groups.group(region.group());
-        return group != null && group.status().commitIndex() > 0;
+        return group != null && group.status().commitIndex() > group.status().appliedIndex();
     }
 
     /// The same voters, the one that should lead first in front.

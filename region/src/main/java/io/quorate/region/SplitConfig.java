@@ -2,18 +2,39 @@ package io.quorate.region;
 
 import io.quorate.common.check.Check;
 
-/// When regions split by themselves.
+/// When regions split and merge by themselves.
 ///
 /// @param regionBytesMax of keys and values before compression, old versions included; a larger region is cut
 ///     into parts of half that size
 /// @param requestsPerSecondMax a region that stays above it for ten rounds is cut in two; 0: never
 /// @param roundNanos how often a store checks the regions that it leads
-public record SplitConfig(long regionBytesMax, long requestsPerSecondMax, long roundNanos) {
+/// @param mergeIdleNanos small neighbours merge when they were neither split nor busy for so long; 0: never
+public record SplitConfig(
+        long regionBytesMax, long requestsPerSecondMax, long roundNanos, long mergeIdleNanos) {
+    private static final long MERGE_IDLE_NANOS = 600_000_000_000L;
+
+    /// A region is busy above this share of the rate at which it splits.
+    private static final int BUSY_SHARE = 10;
+
     public static final SplitConfig STANDARD = new SplitConfig(96L << 20, 3_000, 1_000_000_000L);
 
     public SplitConfig {
         Check.that(
-                regionBytesMax >= 4 && requestsPerSecondMax >= 0 && roundNanos > 0,
+                regionBytesMax >= 4
+                        && requestsPerSecondMax >= 0
+                        && roundNanos > 0
+                        && mergeIdleNanos >= 0,
                 "split limits are positive");
+    }
+
+    /// Regions merge after ten minutes.
+    public SplitConfig(long regionBytesMax, long requestsPerSecondMax, long roundNanos) {
+        this(regionBytesMax, requestsPerSecondMax, roundNanos, MERGE_IDLE_NANOS);
+    }
+
+    /// The most requests per second at which a region counts as idle.
+    long idlePerSecondMax() {
+        return (requestsPerSecondMax == 0 ? STANDARD.requestsPerSecondMax : requestsPerSecondMax)
+                / BUSY_SHARE;
     }
 }

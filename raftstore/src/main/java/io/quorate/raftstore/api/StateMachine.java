@@ -38,6 +38,17 @@ public interface StateMachine {
         return null;
     }
 
+    /// The group that placement is to give the same voters as this one, for a merge; null if there is none. Asked of
+    /// the leader, on any thread.
+    default @Nullable GroupId mergePartner() {
+        return null;
+    }
+
+    /// Whether members may be added and removed now. Asked of the leader, on any thread.
+    default boolean acceptsMemberChanges() {
+        return true;
+    }
+
     /// The index up to which the state is durable by itself, so that the log before it may go.
     long durableIndex();
 

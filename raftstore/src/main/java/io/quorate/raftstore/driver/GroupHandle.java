@@ -121,6 +121,11 @@ public final class GroupHandle implements LocalGroup {
     }
 
     @Override
+    public @Nullable GroupId mergePartner() {
+        return replica.stateMachine().mergePartner();
+    }
+
+    @Override
     public void handOver(NodeId target) {
         env.tasks()
                 .start(

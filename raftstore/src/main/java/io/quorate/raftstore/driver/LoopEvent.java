@@ -61,6 +61,12 @@ public sealed interface LoopEvent {
     /// This node is no member of the group as of entry `index`.
     record Removed(GroupId group, long index) implements LoopEvent {}
 
+    /// The replica is to be destroyed, whatever its group says.
+    record DropAsked(Replica replica) implements LoopEvent {}
+
+    /// The replica is to be destroyed if it is empty and no leader cares for it.
+    record DropIfUnwantedAsked(Replica replica) implements LoopEvent {}
+
     /// A member says that it knows nothing of the group.
     record NewcomerHeard(GroupId group, NodeId from) implements LoopEvent {}
 

@@ -127,6 +127,10 @@ public record Opening(
             return null;
         }
         Key key = new Key(group, index, log.compactedTerm());
+        if (stateMachine.appliedIndex() > index) {
+            // Only the note of its end is missing. Going back would undo later splits and merges.
+            return key;
+        }
         try (SnapshotSource snapshot = files.whole(key)) {
             stateMachine.install(snapshot);
         }

@@ -185,6 +185,14 @@ public final class RaftLoop {
                     touched(replica);
                 }
             }
+            case LoopEvent.DropAsked(Replica replica) -> {
+                replica.drop();
+                touched(replica);
+            }
+            case LoopEvent.DropIfUnwantedAsked(Replica replica) -> {
+                replica.dropIfUnwanted();
+                touched(replica);
+            }
             case LoopEvent.NewcomerHeard heard -> {
                 Replica replica = replicas.get(heard.group());
                 if (replica != null) {
@@ -299,6 +307,8 @@ public final class RaftLoop {
                             LoopEvent.SnapshotArrived _,
                             LoopEvent.Installed _,
                             LoopEvent.Removed _,
+                            LoopEvent.DropAsked _,
+                            LoopEvent.DropIfUnwantedAsked _,
                             LoopEvent.NewcomerHeard _,
                             LoopEvent.HoldsUpLog _,
                             LoopEvent.MachineDestroyed _,

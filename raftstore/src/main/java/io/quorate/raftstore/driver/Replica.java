@@ -51,6 +51,9 @@ public final class Replica implements Comparable<Replica> {
     /// How often a replica says that it waits for a snapshot.
     private static final int TICKS_PER_CLAIM = 5;
 
+    /// A leader sends something every few ticks to a member that waits for a snapshot.
+    private static final int UNWANTED_TICKS = 200;
+
     private final GroupId id;
     private final @Nullable NodeId eager;
     private final StateMachine stateMachine;
@@ -108,6 +111,11 @@ public final class Replica implements Comparable<Replica> {
 
     private int ticksSinceOpened;
     private int ticks;
+
+    private int heardAtTick;
+
+    /// It leaves as soon as the snapshot is installed.
+    private boolean dropWanted;
 
     /// When, as a newcomer, it last answered that it cannot take entries.
     private int refusedAtTick = -1;
@@ -227,12 +235,12 @@ public final class Replica implements Comparable<Replica> {
 
     /// Whether ticks can be left out until something happens; notes it if so.
     boolean fallAsleep() {
-        if (leftIndex == 0
-                && raft.isQuiet()
-                && !snapshots.isInstalling()
-                && compaction.isDone()
-                && !reads.isAsking()
-                && membership.isSettled()) {
+        if (leftIndex > 0
+                || (raft.isQuiet()
+                        && !snapshots.isInstalling()
+                        && compaction.isDone()
+                        && !reads.isAsking()
+                        && membership.isSettled())) {
             awake = false;
         }
         return !awake;
@@ -274,6 +282,7 @@ public final class Replica implements Comparable<Replica> {
         if (leftIndex > 0) {
             return;
         }
+        heardAtTick = ticks;
         compaction.heard(batch.unneededIndex());
         for (Message message : batch.messages()) {
             if (message.to() == raft.id() && leftIndex == 0) {
@@ -358,6 +367,23 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
+    /// See [io.quorate.raftstore.RaftStore#drop].
+    void drop() {
+        dropWanted = true;
+        if (!snapshots.isInstalling()) {
+            leave(Math.max(1, raft.commitIndex()));
+        }
+    }
+
+    /// See [io.quorate.raftstore.RaftStore#dropIfUnwanted].
+    void dropIfUnwanted() {
+        if (membership.isNewcomer()
+                && !snapshots.isInstalling()
+                && ticks - heardAtTick >= UNWANTED_TICKS) {
+            drop();
+        }
+    }
+
     private void leave(long index) {
         if (leftIndex > 0) {
             return;
@@ -410,7 +436,7 @@ public final class Replica implements Comparable<Replica> {
             asked.promise().complete(new ProposeResult.Busy());
             return;
         }
-        if (!membership.isReady(asked.change())) {
+        if (!membership.isReady(asked.change()) || !stateMachine.acceptsMemberChanges()) {
             asked.promise().complete(new ProposeResult.Busy());
             return;
         }
@@ -541,6 +567,9 @@ public final class Replica implements Comparable<Replica> {
         raft.snapshotDurable(key.index());
         endedToWrite = key;
         follow();
+        if (dropWanted) {
+            drop();
+        }
     }
 
     /// Hands on all that the core wants done.

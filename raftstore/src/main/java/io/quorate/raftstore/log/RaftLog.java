@@ -214,6 +214,15 @@ public final class RaftLog implements Closeable {
                 .toList();
     }
 
+    /// Gives up what was recovered of a group that nobody opened. Returns what must be written for it.
+    public LogBatch discard(GroupId group) {
+        GroupLog found =
+                Check.present(recovered.remove(group), "only what was recovered is discarded");
+        LogBatch batch = new LogBatch();
+        batch.destroy(group, Math.max(1, found.hardState().commit()));
+        return batch;
+    }
+
     /// The groups that nobody opened and whose snapshot was begun to be installed and not ended.
     public List<GroupId> unfinished() {
         return recovered.values().stream()

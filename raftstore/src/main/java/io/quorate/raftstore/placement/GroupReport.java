@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys null for a group that holds no keys, such as the oracle's
 /// @param load reads and log entries per second
 /// @param isSettled whether the leader has led long enough to be moved for balance
+/// @param mergePartner the group that is to get the same voters; null if there is none
 record GroupReport(
         GroupId id,
         NodeId leader,
@@ -18,4 +19,5 @@ record GroupReport(
         Membership members,
         @Nullable KeySpan keys,
         long load,
-        boolean isSettled) {}
+        boolean isSettled,
+        @Nullable GroupId mergePartner) {}

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.placement;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.RaftGroup;
 import org.jspecify.annotations.Nullable;
@@ -24,4 +25,7 @@ public interface LocalGroup extends RaftGroup {
 
     /// As [io.quorate.raftstore.api.StateMachine#keys].
     @Nullable KeySpan keys();
+
+    /// As [io.quorate.raftstore.api.StateMachine#mergePartner].
+    @Nullable GroupId mergePartner();
 }

@@ -242,7 +242,8 @@ public final class PlacementLoop {
                                 status.members(),
                                 group.keys(),
                                 meter.loadOf(id),
-                                meter.isSettled(id)));
+                                meter.isSettled(id),
+                                group.mergePartner()));
             } else if (!status.members().isEmpty()) {
                 followed.add(id);
             }

@@ -125,6 +125,11 @@ final class PlacementWire {
         }
         out.putVarLong(group.load());
         out.putBoolean(group.isSettled());
+        GroupId partner = group.mergePartner();
+        out.putBoolean(partner != null);
+        if (partner != null) {
+            out.putVarLong(partner.value());
+        }
     }
 
     private static GroupReport readGroup(NodeId leader, ByteReader in) {
@@ -137,7 +142,8 @@ final class PlacementWire {
                         ? new KeySpan(in.getBytes(), in.getBoolean() ? in.getBytes() : null)
                         : null,
                 in.getVarLong(),
-                in.getBoolean());
+                in.getBoolean(),
+                in.getBoolean() ? readGroupId(in) : null);
     }
 
     private static void writeOperator(Operator operator, ByteWriter out) {

@@ -45,6 +45,7 @@ final class Plan {
         Map<GroupId, PlannedGroup> byId = readGroups();
         groups.forEach(Plan::count);
         readPins(byId);
+        pairForMerges(byId);
         evictStaleReplicas(byId);
         targets = new Targets(usable, SENDERS_PER_RECEIVER * state.config().fillingMax());
     }
@@ -168,6 +169,31 @@ final class Plan {
                 group.pinned = isFresh || target == group.leader ? target : null;
             }
         }
+    }
+
+    /// A group is in one pair at a time, so that no group follows an anchor that moves itself. Repairs and pins go first.
+    private void pairForMerges(Map<GroupId, PlannedGroup> byId) {
+        List<PlannedGroup> anchors =
+                groups.stream()
+                        .filter(group -> group.report.mergePartner() != null)
+                        .sorted(Comparator.comparing(group -> group.report.id()))
+                        .toList();
+        for (PlannedGroup anchor : anchors) {
+            PlannedGroup partner = byId.get(anchor.report.mergePartner());
+            if (partner != null
+                    && mayPair(anchor)
+                    && mayPair(partner)
+                    && partner.pinned == null
+                    && partner.voters.size() == anchor.voters.size()) {
+                partner.anchor = anchor;
+                partner.isPaired = true;
+                anchor.isPaired = true;
+            }
+        }
+    }
+
+    private static boolean mayPair(PlannedGroup group) {
+        return !group.isPaired && group.isHealthy() && group.voters.size() == group.wantedVoters;
     }
 
     private void evictStaleReplicas(Map<GroupId, PlannedGroup> byId) {

@@ -19,6 +19,12 @@ final class PlannedGroup {
     /// The node that was asked to lead the group.
     @Nullable StoreTally pinned;
 
+    /// The group whose voters this one is to get, for a merge.
+    @Nullable PlannedGroup anchor;
+
+    /// Whether the group has or is an anchor. It is not moved for balance then.
+    boolean isPaired;
+
     /// Whether the group gets no further operator in this round.
     boolean isBusy;
 
@@ -52,7 +58,11 @@ final class PlannedGroup {
     }
 
     boolean mayBeBalanced() {
-        return !isBusy && (pinned == null || pinned == leader) && !isOracle() && isHealthy();
+        return !isBusy
+                && !isPaired
+                && (pinned == null || pinned == leader)
+                && !isOracle()
+                && isHealthy();
     }
 
     boolean leaderMayMove() {
@@ -61,6 +71,10 @@ final class PlannedGroup {
 
     boolean contains(StoreTally node) {
         return node == learner || voters.contains(node);
+    }
+
+    boolean isAnchoredAt(StoreTally node) {
+        return anchor != null && anchor.voters.contains(node);
     }
 
     /// The voters in a zone, apart from `except`.
@@ -88,7 +102,10 @@ final class PlannedGroup {
     @Nullable StoreTally weakestFollower(@Nullable StoreTally successor) {
         StoreTally weakest = null;
         for (StoreTally voter : voters) {
-            boolean stays = voter == leader || (voter == pinned && !voter.isLeaving());
+            boolean stays =
+                    voter == leader
+                            || (voter == pinned && !voter.isLeaving())
+                            || isAnchoredAt(voter);
             if (!stays
                     && (weakest == null
                             || weakness(voter, successor) > weakness(weakest, successor))) {

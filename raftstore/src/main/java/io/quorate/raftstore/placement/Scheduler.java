@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// replaces a voter in one joint change. So a group never has fewer voters because of a move. The second step is
 /// decided afresh, from what is reported then.
 ///
-/// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, spread over zones,
-/// and then [Balancer].
+/// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together
+/// groups that are to merge, spread over zones, and then [Balancer].
 final class Scheduler {
     private final Plan plan;
 
@@ -63,6 +63,7 @@ final class Scheduler {
         } else if (weakest != null
                 && (replacesLeaver
                         || learner == group.pinned
+                        || group.isAnchoredAt(learner)
                         || group.keepsSpread(weakest, learner))) {
             plan.release(group, weakest);
             plan.change(group, MemberChange.replace(weakest.id, learner.id));
@@ -97,6 +98,8 @@ final class Scheduler {
             if (plan.canFill(group) && plan.targets.isOpen(pinned)) {
                 plan.addLearner(group, pinned, group.weakestFollower(pinned));
             }
+        } else if (group.anchor != null) {
+            follow(group, group.anchor);
         } else if (plan.targets.zoneCount() > 1 && plan.canFill(group)) {
             spread(group);
         }
@@ -109,6 +112,24 @@ final class Scheduler {
         StoreTally weakest = group.weakestFollower(null);
         if (weakest != null && weakest.isLeaving()) {
             addVoter(group, weakest);
+        }
+    }
+
+    /// One step towards the anchor's voters. A leader that has to go hands over as soon as it can.
+    private void follow(PlannedGroup group, PlannedGroup anchor) {
+        List<StoreTally> shared = group.voters.stream().filter(group::isAnchoredAt).toList();
+        if (!shared.isEmpty() && !shared.contains(group.leader)) {
+            StoreTally heir = Balancer.least(shared, node -> node.leaders);
+            if (heir != null) {
+                plan.transfer(group, heir);
+            }
+            return;
+        }
+        for (StoreTally target : anchor.voters) {
+            if (!group.contains(target) && plan.canFill(group) && plan.targets.isOpen(target)) {
+                plan.addLearner(group, target, group.weakestFollower(target));
+                return;
+            }
         }
     }
 

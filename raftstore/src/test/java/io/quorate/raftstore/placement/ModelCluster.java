@@ -63,7 +63,8 @@ final class ModelCluster {
                             Membership.ofVoters(voters),
                             keys,
                             load,
-                            true));
+                            true,
+                            null));
         }
     }
 
@@ -198,6 +199,13 @@ final class ModelCluster {
 
     private static GroupReport with(GroupReport group, NodeId leader, Membership members) {
         return new GroupReport(
-                group.id(), leader, group.term(), members, group.keys(), group.load(), true);
+                group.id(),
+                leader,
+                group.term(),
+                members,
+                group.keys(),
+                group.load(),
+                true,
+                group.mergePartner());
     }
 }

@@ -171,7 +171,7 @@ class SchedulerTest {
     private static StoreReport report(String text, KeySpan keys) {
         NodeId leader = ids(text.substring(0, 1)).getFirst();
         Membership members = members(text);
-        GroupReport group = new GroupReport(GROUP, leader, 1, members, keys, 0, true);
+        GroupReport group = new GroupReport(GROUP, leader, 1, members, keys, 0, true, null);
         return new StoreReport(leader, List.of(group), List.of(), List.of(), members.all());
     }
 

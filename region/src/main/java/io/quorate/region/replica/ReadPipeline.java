@@ -320,8 +320,16 @@ final class ReadPipeline {
             if (replacements % 2 != 0 || machine.replacements() != replacements) {
                 return new RegionError.ServerBusy("the replica is being replaced or removed");
             }
-            RegionError moved = routing.staleEpoch(header);
-            return moved != null ? moved : answer.apply(snapshot);
+            RegionError moved = routing.moved(header);
+            if (moved != null) {
+                return moved;
+            }
+            RegionReply reply = answer.apply(snapshot);
+            // A merge meanwhile may have widened the read to keys that the snapshot does not have
+            // in full.
+            return machine.replacements() == replacements
+                    ? reply
+                    : new RegionError.ServerBusy("the region changed during the read");
         }
     }
 

@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.RegionCodecs;
+import io.quorate.region.merge.MergeStep;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ sealed interface RegionEntry {
     int OPENING_WRITE = 3;
     int COLLECT = 4;
     int DESTROY = 5;
+    int AUTOMATIC_SPLIT = 6;
+    int MERGE = 7;
 
     RegionEpoch epoch();
 
@@ -36,7 +39,9 @@ sealed interface RegionEntry {
             implements RegionEntry {}
 
     /// Cuts the region at keys in ascending order; the parts after the first get new ids.
-    record Split(RegionEpoch epoch, List<ByteSlice> at, List<RegionId> newRegions)
+    ///
+    /// @param isManual see [io.quorate.region.merge.MergeState#isManual]
+    record Split(RegionEpoch epoch, List<ByteSlice> at, List<RegionId> newRegions, boolean isManual)
             implements RegionEntry {}
 
     /// Raises the region's marks: see [io.quorate.region.mvcc.Retention].
@@ -44,6 +49,9 @@ sealed interface RegionEntry {
 
     /// Deletes all that lies in a range of the region.
     record Destroy(RegionEpoch epoch, KeyRange range) implements RegionEntry {}
+
+    /// A step of a merge. Those that end an aborted one count at any epoch.
+    record Merge(RegionEpoch epoch, MergeStep step) implements RegionEntry {}
 
     default ByteSlice encode() {
         ByteWriter out = new ByteWriter(256);
@@ -59,7 +67,7 @@ sealed interface RegionEntry {
                 putWrites(out, write.writes);
             }
             case Split split -> {
-                out.putByte(SPLIT);
+                out.putByte(split.isManual ? SPLIT : AUTOMATIC_SPLIT);
                 putEpoch(out, split.epoch);
                 out.putVarInt(split.at.size());
                 for (int i = 0; i < split.at.size(); i++) {
@@ -78,6 +86,11 @@ sealed interface RegionEntry {
                 putEpoch(out, destroy.epoch);
                 RegionCodecs.RANGE.write(destroy.range, out);
             }
+            case Merge merge -> {
+                out.putByte(MERGE);
+                putEpoch(out, merge.epoch);
+                merge.step.write(out);
+            }
         }
         return out.toSlice();
     }
@@ -95,7 +108,8 @@ sealed interface RegionEntry {
                     case WRITE -> new Write(epoch, null, getWrites(in));
                     case OPENING_WRITE ->
                             new Write(epoch, new Timestamp(in.getLong()), getWrites(in));
-                    case SPLIT -> getSplit(epoch, in);
+                    case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
+                    case MERGE -> new Merge(epoch, MergeStep.read(in));
                     case COLLECT ->
                             new Collect(epoch, new Timestamp(in.getLong()), in.getBoolean());
                     case DESTROY -> new Destroy(epoch, RegionCodecs.RANGE.read(in));
@@ -138,7 +152,7 @@ sealed interface RegionEntry {
         return batch;
     }
 
-    private static Split getSplit(RegionEpoch epoch, ByteReader in) {
+    private static Split getSplit(RegionEpoch epoch, boolean isManual, ByteReader in) {
         int count = in.getCount();
         List<ByteSlice> at = new ArrayList<>(count);
         List<RegionId> newRegions = new ArrayList<>(count);
@@ -146,7 +160,7 @@ sealed interface RegionEntry {
             at.add(in.getBytes());
             newRegions.add(new RegionId(in.getVarLong()));
         }
-        return new Split(epoch, at, newRegions);
+        return new Split(epoch, at, newRegions, isManual);
     }
 
     private static int familyNumber(Family family) {

@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.raftstore.api.CommittedEntry;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.Role;
@@ -16,12 +17,15 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.known.KnownRows;
+import io.quorate.region.merge.MergeState;
+import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.replica.RegionRecords.Applied;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class RegionMachine implements StateMachine {
     private final StorageEngine engine;
     private final StoreRanges ranges;
+    private final MergedReplicas merged;
     private final Lock installing;
     private final KnownRows known;
     private final RegionSize size;
@@ -47,9 +52,20 @@ final class RegionMachine implements StateMachine {
 
     private volatile Retention retention;
     private volatile Applied applied;
-    private volatile long durableIndex;
+    private final AtomicLong durableIndex = new AtomicLong();
     private final AtomicLong replacements = new AtomicLong();
     private volatile @Nullable Membership members;
+
+    /// Written before the descriptor: whoever sees the version of a freeze sees the freeze.
+    private volatile MergeState mergeState;
+
+    private volatile @Nullable RegionId partner;
+
+    /// Nothing is applied or installed any more. Written under a lock of `merged`, as `isMergedAway`.
+    private volatile boolean isStopped;
+
+    /// The keys are another replica's now.
+    private volatile boolean isMergedAway;
 
     /// Told by the applying thread, in log order; must not block.
     interface Listener {
@@ -61,6 +77,15 @@ final class RegionMachine implements StateMachine {
 
         /// The region's borders changed. The new regions are in the engine and wait to be opened.
         void divided(List<RegionDescriptor> newRegions);
+
+        /// The region is about to take over its neighbour, which was read up to `newestRead`.
+        void widening(Timestamp newestRead);
+
+        /// The version changed without a split.
+        void versionChanged();
+
+        /// The log asks for a merge whose source is not on this store.
+        void lost();
 
         void roleChanged(Role role);
 
@@ -84,6 +109,7 @@ final class RegionMachine implements StateMachine {
     RegionMachine(ReplicaContext context, RegionDescriptor descriptor, Listener listener) {
         this.engine = context.engine();
         this.ranges = context.ranges();
+        this.merged = context.merged();
         this.installing = context.installs().readLock();
         this.known = new KnownRows(context.memos(), context.rowCache());
         this.size = new RegionSize(engine);
@@ -95,6 +121,8 @@ final class RegionMachine implements StateMachine {
                         : RegionRecords.applied(engine, descriptor.id());
         retention = RegionRecords.retention(engine, descriptor.id());
         members = isUnborn() ? null : RegionRecords.members(engine, descriptor.id());
+        mergeState =
+                isUnborn() ? MergeState.MANUAL : RegionRecords.mergeState(engine, descriptor.id());
         refreshDurableIndex();
     }
 
@@ -124,7 +152,30 @@ final class RegionMachine implements StateMachine {
         return size;
     }
 
-    /// Odd while a snapshot is installed, and from when the replica is destroyed.
+    MergeState mergeState() {
+        return mergeState;
+    }
+
+    @Nullable RegionId partner() {
+        return partner;
+    }
+
+    void seekPartner(@Nullable RegionId region) {
+        partner = region;
+    }
+
+    /// Under the exclusive lock of [MergedReplicas].
+    void mergedAway() {
+        isMergedAway = true;
+        stop();
+    }
+
+    private void stop() {
+        isStopped = true;
+        replacements.updateAndGet(count -> count | 1);
+    }
+
+    /// Odd while a snapshot is installed, and from when the replica has stopped. A merge raises it by two.
     long replacements() {
         return replacements.get();
     }
@@ -147,14 +198,15 @@ final class RegionMachine implements StateMachine {
         if (isUnborn()) {
             return;
         }
+        long before = durableIndex.get();
         Applied persisted = RegionRecords.persistedApplied(engine, descriptor.id());
         if (persisted != null) {
             Check.that(
-                    persisted.index() >= durableIndex,
+                    persisted.index() >= before,
                     "what is durable stays so: index %s after %s",
                     persisted.index(),
-                    durableIndex);
-            durableIndex = persisted.index();
+                    before);
+            durableIndex.accumulateAndGet(persisted.index(), Math::max);
         }
     }
 
@@ -170,7 +222,7 @@ final class RegionMachine implements StateMachine {
 
     @Override
     public long durableIndex() {
-        return durableIndex;
+        return durableIndex.get();
     }
 
     @Override
@@ -195,34 +247,64 @@ final class RegionMachine implements StateMachine {
     }
 
     @Override
+    public @Nullable GroupId mergePartner() {
+        RegionId wanted = partner;
+        return wanted == null ? null : wanted.group();
+    }
+
+    /// A store that gave up a frozen replica could not apply its merge.
+    @Override
+    public boolean acceptsMemberChanges() {
+        return !mergeState.isFrozen();
+    }
+
+    @Override
     public void makeDurable() {
         listener.flushWanted();
     }
 
     @Override
     public SnapshotSource snapshot(Membership current) {
-        return new RegionSnapshot(engine.snapshot(), descriptor, retention, applied, current);
+        RegionSnapshot.Label label =
+                new RegionSnapshot.Label(
+                        descriptor, retention, applied.unswept(), applied.newest(), mergeState);
+        return new RegionSnapshot(engine.snapshot(), label, applied, current);
     }
 
     /// Regions of a store never overlap. A snapshot of a region that a split made here waits until
-    /// the split is applied to the region that still has its keys.
+    /// the split is applied to the region that still has its keys. One of a region that has grown replaces what it took over.
     @Override
     public @Nullable String refusal(ByteSlice label) {
         RegionDescriptor offered = RegionSnapshot.Label.decode(label).region();
-        RegionId other = ranges.reserve(offered);
+        if (isStopped) {
+            return offered.id() + " is being removed here";
+        }
+        RegionId other = ranges.reserve(offered, owner -> merged.yieldsTo(owner, offered));
         return other == null ? null : other + " still has keys of " + offered.id() + " here";
     }
 
     /// The records go first: a crash leaves either a whole region or data that belongs to none.
     @Override
     public void destroy() {
-        replacements.incrementAndGet();
-        EngineBatch records = new EngineBatch();
-        RegionRecords.delete(records, descriptor.id());
-        engine.write(records);
-        RegionSnapshot.clear(engine, descriptor.range());
+        merged.shared().lock();
+        try {
+            stop();
+            if (!isMergedAway) {
+                // A replica that joined before its split was applied here has records that it never
+                // read.
+                RegionDescriptor stored = RegionRecords.descriptor(engine, descriptor.id());
+                EngineBatch records = new EngineBatch();
+                RegionRecords.delete(records, descriptor.id());
+                engine.write(records);
+                if (stored != null) {
+                    RegionSnapshot.clear(engine, stored.range());
+                }
+            }
+            ranges.release(descriptor.id());
+        } finally {
+            merged.shared().unlock();
+        }
         engine.flush();
-        ranges.release(descriptor.id());
         listener.destroyed();
     }
 
@@ -230,24 +312,60 @@ final class RegionMachine implements StateMachine {
     /// that is opened, and replaced again before anybody reads it.
     @Override
     public void install(SnapshotSource snapshot) {
+        RegionSnapshot.Label label = RegionSnapshot.Label.decode(snapshot.label());
         installing.lock();
         try {
-            replacements.incrementAndGet();
-            replace(snapshot);
-            replacements.incrementAndGet();
+            if (beginInstall(snapshot, label)) {
+                RegionSnapshot.clear(engine, descriptor.range());
+                RegionSnapshot.clear(engine, label.region().range());
+                RegionSnapshot.write(engine, snapshot);
+                endInstall(snapshot, label);
+            }
         } finally {
             installing.unlock();
         }
     }
 
-    private void replace(SnapshotSource snapshot) {
-        RegionSnapshot.Label label = RegionSnapshot.Label.decode(snapshot.label());
+    /// Removes the replicas that the snapshot replaces. False if nothing is left to do.
+    private boolean beginInstall(SnapshotSource snapshot, RegionSnapshot.Label label) {
+        RegionDescriptor region = label.region();
+        List<RegionId> replaced;
+        merged.exclusive().lock();
+        try {
+            if (isStopped) {
+                return false;
+            }
+            replacements.incrementAndGet();
+            known.beginWrite(List::of);
+            if (mergeState.isFrozen() && region.epoch().version() == descriptor.epoch().version()) {
+                // The same data, which the target may take over at any moment.
+                endInstall(snapshot, label);
+                return false;
+            }
+            replaced =
+                    ranges.in(region.range()).stream()
+                            .filter(id -> !id.equals(region.id()))
+                            .toList();
+            for (RegionId other : replaced) {
+                Check.that(
+                        merged.isSuperseded(other, region),
+                        "a snapshot replaces only older regions: %s",
+                        List.of(region, other));
+                merged.remove(other);
+            }
+            ranges.beginInstall(region);
+        } finally {
+            merged.exclusive().unlock();
+        }
+        if (!replaced.isEmpty()) {
+            // Ingested files are durable at once: no crash may bring those replicas back.
+            engine.flush();
+        }
+        return true;
+    }
+
+    private void endInstall(SnapshotSource snapshot, RegionSnapshot.Label label) {
         RegionDescriptor replacement = label.region();
-        ranges.beginInstall(replacement);
-        known.beginWrite(List::of);
-        RegionSnapshot.clear(engine, descriptor.range());
-        RegionSnapshot.clear(engine, replacement.range());
-        RegionSnapshot.write(engine, snapshot);
         Applied reached =
                 new Applied(snapshot.index(), snapshot.term(), label.unswept(), label.newest());
         EngineBatch records = new EngineBatch();
@@ -256,36 +374,80 @@ final class RegionMachine implements StateMachine {
         RegionRecords.putDescriptor(records, replacement);
         RegionRecords.putApplied(records, replacement.id(), reached);
         RegionRecords.putMembers(records, replacement.id(), snapshot.members());
-        engine.write(records);
+        RegionRecords.putMergeState(records, replacement.id(), label.mergeState());
+        merged.shared().lock();
+        try {
+            engine.write(records);
+            mergeState = label.mergeState();
+            descriptor = replacement;
+            ranges.endInstall(replacement);
+            size.invalidate();
+            lastDivision = List.of();
+            retention = label.retention();
+            applied = reached;
+            members = snapshot.members();
+            known.forgetAll();
+            known.endWrite(reached.newest());
+            replacements.incrementAndGet();
+        } finally {
+            merged.shared().unlock();
+        }
         engine.flush();
-        descriptor = replacement;
-        ranges.own(List.of(replacement));
-        size.invalidate();
-        lastDivision = List.of();
-        retention = label.retention();
-        applied = reached;
-        members = snapshot.members();
-        durableIndex = reached.index();
-        known.forgetAll();
-        known.endWrite(reached.newest());
+        durableIndex.accumulateAndGet(reached.index(), Math::max);
         listener.replaced();
         listener.collected(retention.collected());
     }
 
     @Override
     public List<Object> apply(List<CommittedEntry> entries) {
-        Batch batch = new Batch();
-        List<Object> results = new ArrayList<>(entries.size());
+        List<@Nullable RegionEntry> decoded = new ArrayList<>(entries.size());
+        boolean merges = false;
         for (CommittedEntry entry : entries) {
-            results.add(batch.add(entry));
+            RegionEntry content = entry.data().isEmpty() ? null : RegionEntry.decode(entry.data());
+            merges |= content instanceof RegionEntry.Merge(_, MergeStep.Commit _);
+            decoded.add(content);
         }
+        Lock lock = merges ? merged.exclusive() : merged.shared();
+        lock.lock();
+        try {
+            if (isStopped) {
+                return Collections.nCopies(entries.size(), new ApplyResult.StaleEpoch());
+            }
+            Batch batch = new Batch();
+            List<Object> results = new ArrayList<>(entries.size());
+            for (int i = 0; i < entries.size(); i++) {
+                results.add(
+                        batch.isLost
+                                ? new ApplyResult.StaleEpoch()
+                                : batch.add(entries.get(i), decoded.get(i)));
+            }
+            write(batch);
+            return results;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void write(Batch batch) {
         RegionRecords.putApplied(batch.writes, batch.descriptor.id(), batch.applied);
+        if (!batch.mergeState.equals(mergeState)) {
+            RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
+        }
         known.beginWrite(() -> changedKeys(batch.writes));
         engine.write(batch.writes);
         known.endWrite(batch.applied.newest());
         if (batch.movesRows) {
             known.forgetAll();
         }
+        if (!batch.mergedRegions.isEmpty()) {
+            replacements.addAndGet(2);
+            lastDivision = List.of();
+            listener.widening(batch.newestRead);
+        }
+        boolean versionChanged = batch.descriptor.epoch().version() != descriptor.epoch().version();
+        boolean collected = !batch.retention.collected().equals(retention.collected());
+        retention = batch.retention;
+        mergeState = batch.mergeState;
         descriptor = batch.descriptor;
         size.grew(batch.versionBytes);
         if (batch.movesRows) {
@@ -293,21 +455,30 @@ final class RegionMachine implements StateMachine {
         }
         applied = batch.applied;
         members = batch.members;
-        boolean news = !batch.retention.collected().equals(retention.collected());
-        retention = batch.retention;
         listener.written(batch.bytes);
         if (!batch.removedLocks.isEmpty()) {
             listener.locksRemoved(batch.removedLocks);
         }
-        if (news) {
+        if (collected
+                || (!batch.mergedRegions.isEmpty()
+                        && retention.collected().isAfter(Timestamp.ZERO))) {
             listener.collected(retention.collected());
+        }
+        if (versionChanged) {
+            ranges.own(
+                    Stream.concat(Stream.of(descriptor), batch.newRegions.stream()).toList(),
+                    batch.mergedRegions);
         }
         if (!batch.newRegions.isEmpty()) {
             lastDivision = List.copyOf(batch.newRegions);
-            ranges.own(Stream.concat(Stream.of(descriptor), lastDivision.stream()).toList());
             listener.divided(lastDivision);
+        } else if (versionChanged) {
+            listener.versionChanged();
         }
-        return results;
+        if (batch.isLost) {
+            stop();
+            listener.lost();
+        }
     }
 
     private static List<ByteSlice> changedKeys(EngineBatch batch) {
@@ -332,13 +503,21 @@ final class RegionMachine implements StateMachine {
         private Retention retention = RegionMachine.this.retention;
         private Applied applied = RegionMachine.this.applied;
         private @Nullable Membership members = RegionMachine.this.members;
+        private MergeState mergeState = RegionMachine.this.mergeState;
+        private final List<RegionId> mergedRegions = new ArrayList<>(0);
+        private Timestamp newestRead = Timestamp.ZERO;
+
+        /// Whether it ends before a merge that cannot be applied here.
+        private boolean isLost;
+
         private long bytes;
         private long versionBytes;
 
         /// Whether rows went otherwise than by `writes`.
         private boolean movesRows;
 
-        ApplyResult add(CommittedEntry entry) {
+        /// @param content null for an entry without data
+        ApplyResult add(CommittedEntry entry, @Nullable RegionEntry content) {
             Check.that(
                     entry.index() == applied.index() + 1,
                     "entries are applied without gaps: %s after %s",
@@ -349,25 +528,87 @@ final class RegionMachine implements StateMachine {
                     "terms grow along the log: %s after %s",
                     entry.term(),
                     applied.term());
+            Applied before = applied;
             applied = new Applied(entry.index(), entry.term(), applied.unswept(), applied.newest());
             bytes += entry.data().length();
             if (entry.members() != null) {
                 changeMembers(entry.members());
             }
-            if (entry.data().isEmpty()) {
-                return new ApplyResult.Written();
+            ApplyResult result =
+                    switch (content) {
+                        case null -> new ApplyResult.Written();
+                        case RegionEntry.Write write -> write(write);
+                        case RegionEntry.Split split -> split(split);
+                        case RegionEntry.Collect collect -> collect(collect);
+                        case RegionEntry.Destroy destroy -> destroy(destroy);
+                        case RegionEntry.Merge merge -> merge(merge);
+                    };
+            if (isLost) {
+                applied = before;
             }
-            return switch (RegionEntry.decode(entry.data())) {
-                case RegionEntry.Write write -> write(write);
-                case RegionEntry.Split split -> split(split);
-                case RegionEntry.Collect collect -> collect(collect);
-                case RegionEntry.Destroy destroy -> destroy(destroy);
-            };
+            return result;
+        }
+
+        /// Data moves with the borders alone, so only their version counts.
+        private boolean isStale(RegionEntry entry) {
+            return entry.epoch().version() != descriptor.epoch().version() || mergeState.isFrozen();
+        }
+
+        private ApplyResult merge(RegionEntry.Merge merge) {
+            MergeState next = mergeState.after(merge.step(), merge.epoch(), descriptor.epoch());
+            if (next == null) {
+                return new ApplyResult.StaleEpoch();
+            }
+            if (merge.step() instanceof MergeStep.Commit commit) {
+                RegionDescriptor source = merged.frozenSource(descriptor, commit.source());
+                if (source == null) {
+                    isLost = true;
+                    return new ApplyResult.StaleEpoch();
+                }
+                takeOver(source);
+                newestRead = commit.newestRead();
+            } else if (merge.step().raisesVersion()) {
+                reshape(descriptor.epoch().version() + 1, descriptor.range());
+            }
+            mergeState = next;
+            return new ApplyResult.Written();
+        }
+
+        /// A frozen region's records are the same on all stores. Safe points are chosen for the whole key space, so the
+        /// higher ones hold for both halves.
+        private void takeOver(RegionDescriptor source) {
+            Check.that(
+                    source.range().start().equals(descriptor.range().end()),
+                    "only neighbours merge: %s",
+                    List.of(descriptor, source));
+            Retention theirs = RegionRecords.retention(engine, source.id());
+            retention =
+                    retention.raised(theirs.safePoint(), false).raised(theirs.collected(), true);
+            Applied written = RegionRecords.applied(engine, source.id());
+            applied =
+                    applied.withWritten(
+                            applied.unswept() + written.unswept(),
+                            Timestamp.max(applied.newest(), written.newest()));
+            RegionRecords.putRetention(writes, descriptor.id(), retention);
+            RegionRecords.putSwept(writes, descriptor.id(), Timestamp.ZERO);
+            reshape(
+                    Math.max(descriptor.epoch().version(), source.epoch().version()) + 1,
+                    new KeyRange(descriptor.range().start(), source.range().end()));
+            merged.end(source, writes);
+            mergedRegions.add(source.id());
+            movesRows = true;
+        }
+
+        private void reshape(long version, KeyRange range) {
+            RegionEpoch epoch = new RegionEpoch(version, descriptor.epoch().confVersion());
+            descriptor = new RegionDescriptor(descriptor.id(), epoch, range, descriptor.replicas());
+            RegionRecords.putDescriptor(writes, descriptor);
         }
 
         /// The group itself decides who belongs to it; the region only follows.
         private void changeMembers(Membership current) {
             members = current;
+            mergeState = mergeState.aborted();
             RegionEpoch epoch = descriptor.epoch();
             descriptor =
                     new RegionDescriptor(
@@ -379,9 +620,8 @@ final class RegionMachine implements StateMachine {
             RegionRecords.putMembers(writes, descriptor.id(), current);
         }
 
-        /// Data moves with the borders alone, so only their version counts.
         private ApplyResult write(RegionEntry.Write write) {
-            if (write.epoch().version() != descriptor.epoch().version()) {
+            if (isStale(write)) {
                 return new ApplyResult.StaleEpoch();
             }
             Timestamp opensFor = write.opensFor();
@@ -408,7 +648,7 @@ final class RegionMachine implements StateMachine {
         }
 
         private ApplyResult collect(RegionEntry.Collect collect) {
-            if (collect.epoch().version() != descriptor.epoch().version()) {
+            if (isStale(collect)) {
                 return new ApplyResult.StaleEpoch();
             }
             retention = retention.raised(collect.safePoint(), collect.sweep());
@@ -421,7 +661,7 @@ final class RegionMachine implements StateMachine {
 
         /// At once, before the batch: a crash in between has it done again. Nobody wrote there lately.
         private ApplyResult destroy(RegionEntry.Destroy destroy) {
-            if (destroy.epoch().version() != descriptor.epoch().version()) {
+            if (isStale(destroy)) {
                 return new ApplyResult.StaleEpoch();
             }
             RegionSnapshot.clear(engine, destroy.range().intersect(descriptor.range()));
@@ -430,11 +670,14 @@ final class RegionMachine implements StateMachine {
         }
 
         private ApplyResult split(RegionEntry.Split split) {
-            if (!split.epoch().equals(descriptor.epoch()) || anyExists(split.newRegions())) {
+            if (!split.epoch().equals(descriptor.epoch())
+                    || mergeState.isFrozen()
+                    || anyExists(split.newRegions())) {
                 return new ApplyResult.StaleEpoch();
             }
             List<RegionDescriptor> parts = Division.of(descriptor, split.at(), split.newRegions());
             descriptor = parts.getFirst();
+            mergeState = mergeState.aborted();
             movesRows = true;
             RegionRecords.putDescriptor(writes, descriptor);
             for (RegionDescriptor part : parts.subList(1, parts.size())) {
@@ -447,6 +690,10 @@ final class RegionMachine implements StateMachine {
                         part.id(),
                         Applied.BIRTH.withWritten(applied.unswept(), applied.newest()));
                 RegionRecords.putRetention(writes, part.id(), retention);
+                RegionRecords.putMergeState(
+                        writes,
+                        part.id(),
+                        split.isManual() ? MergeState.MANUAL : MergeState.AUTOMATIC);
                 newRegions.add(part);
             }
             return new ApplyResult.Divided(parts);

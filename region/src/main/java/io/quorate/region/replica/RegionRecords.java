@@ -13,6 +13,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.RegionCodecs;
+import io.quorate.region.merge.MergeState;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What the family STATE holds of the regions: a descriptor and an applied mark for each; from when on they
-/// are there, its members, how far it looks back, and up to when this replica was swept.
+/// are there, its members, how far it looks back, its part in merges, and up to when this replica was swept. Of a
+/// region that was merged away only a tombstone stays.
 public final class RegionRecords {
     private static final int VERSION = 1;
     private static final int APPLIED_VERSION = 2;
@@ -29,6 +31,8 @@ public final class RegionRecords {
     private static final int MEMBERS_PREFIX = 'm';
     private static final int RETENTION_PREFIX = 'r';
     private static final int SWEPT_PREFIX = 's';
+    private static final int MERGE_PREFIX = 'g';
+    private static final int TOMBSTONE_PREFIX = 't';
 
     private RegionRecords() {}
 
@@ -63,6 +67,50 @@ public final class RegionRecords {
 
     public static boolean exists(StorageEngine engine, RegionId region) {
         return engine.get(Family.STATE, key(DESCRIPTOR_PREFIX, region)) != null;
+    }
+
+    public static @Nullable RegionDescriptor descriptor(StorageEngine engine, RegionId region) {
+        ByteSlice bytes = engine.get(Family.STATE, key(DESCRIPTOR_PREFIX, region));
+        return bytes == null ? null : decodeDescriptor(bytes);
+    }
+
+    /// The first key of a region that was merged away here; null for any other.
+    public static @Nullable ByteSlice tombstone(StorageEngine engine, RegionId region) {
+        ByteSlice bytes = engine.get(Family.STATE, key(TOMBSTONE_PREFIX, region));
+        if (bytes == null) {
+            return null;
+        }
+        ByteReader in = new ByteReader(bytes);
+        expectVersion(in);
+        ByteSlice start = in.getBytes();
+        in.expectEnd();
+        return start;
+    }
+
+    static void putTombstone(EngineBatch batch, RegionDescriptor region) {
+        ByteWriter out = new ByteWriter();
+        out.putByte(VERSION);
+        out.putBytes(region.range().start());
+        batch.put(Family.STATE, key(TOMBSTONE_PREFIX, region.id()), out.toSlice());
+    }
+
+    static void putMergeState(EngineBatch batch, RegionId region, MergeState state) {
+        ByteWriter out = new ByteWriter();
+        out.putByte(VERSION);
+        state.write(out);
+        batch.put(Family.STATE, key(MERGE_PREFIX, region), out.toSlice());
+    }
+
+    static MergeState mergeState(StorageEngine engine, RegionId region) {
+        ByteSlice bytes = engine.get(Family.STATE, key(MERGE_PREFIX, region));
+        if (bytes == null) {
+            return MergeState.MANUAL;
+        }
+        ByteReader in = new ByteReader(bytes);
+        expectVersion(in);
+        MergeState state = MergeState.read(in);
+        in.expectEnd();
+        return state;
     }
 
     /// A region as it is born: without a log.
@@ -158,6 +206,7 @@ public final class RegionRecords {
         batch.delete(Family.STATE, key(MEMBERS_PREFIX, region));
         batch.delete(Family.STATE, key(RETENTION_PREFIX, region));
         batch.delete(Family.STATE, key(SWEPT_PREFIX, region));
+        batch.delete(Family.STATE, key(MERGE_PREFIX, region));
     }
 
     static Applied applied(StorageEngine engine, RegionId region) {

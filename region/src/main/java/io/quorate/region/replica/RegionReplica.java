@@ -14,6 +14,7 @@ import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
@@ -28,6 +29,8 @@ import io.quorate.region.command.ResolveLockCommand;
 import io.quorate.region.command.RollbackCommand;
 import io.quorate.region.command.TxnHeartbeatCommand;
 import io.quorate.region.command.WriteCommand;
+import io.quorate.region.merge.MergeState;
+import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.split.RegionLoad;
 import io.quorate.region.split.RegionSize;
@@ -123,6 +126,57 @@ public final class RegionReplica {
 
     public ClosedTimestamp closed() {
         return closed;
+    }
+
+    public MergeState mergeState() {
+        return machine.mergeState();
+    }
+
+    /// The neighbour that placement is asked to bring to this region's nodes.
+    public @Nullable RegionId partner() {
+        return machine.partner();
+    }
+
+    public void seekPartner(@Nullable RegionId neighbour) {
+        machine.seekPartner(neighbour);
+    }
+
+    /// Has the group apply a step of a merge, if it is led from here. True once that is done, even if the step was void.
+    public boolean log(RegionEpoch madeFor, MergeStep step, long timeoutNanos) {
+        Opened open = opened;
+        Leadership.Reign reign = leadership.current();
+        if (open == null || reign == null) {
+            return false;
+        }
+        Deadline deadline = Deadline.in(context.env(), timeoutNanos);
+        if (step instanceof MergeStep.Freeze) {
+            open.writes.storeLocks(deadline);
+        }
+        ByteSlice entry = new RegionEntry.Merge(madeFor, step).encode();
+        return open.group.propose(reign.term(), entry).await(context.env(), deadline.leftNanos())
+                instanceof ProposeResult.Applied;
+    }
+
+    /// Waits until what the group has committed is applied here, or the time is over.
+    public void catchUp(long timeoutNanos) {
+        Opened open = opened;
+        if (open != null) {
+            open.group.readIndexAnywhere().await(context.env(), timeoutNanos);
+        }
+    }
+
+    /// Splits at boundaries that a merge may remove again. False if it was refused, or its fate is unknown.
+    public boolean splitAutomatically(RegionRequest.Split split, long timeoutNanos) {
+        Opened open = opened;
+        return open != null
+                && split(open, split, false, Deadline.in(context.env(), timeoutNanos))
+                        instanceof RegionReply.Split;
+    }
+
+    /// Another region holds its keys now. See [MergedReplicas].
+    public void mergedAway() {
+        machine.mergedAway();
+        close();
     }
 
     /// Whether this replica leads.
@@ -239,7 +293,7 @@ public final class RegionReplica {
                     new Settling(open.reads, open.writes).run(resolve, deadline);
             case RegionRequest.TxnHeartbeat heartbeat ->
                     run(open, request, new TxnHeartbeatCommand(heartbeat), deadline);
-            case RegionRequest.Split split -> split(open, split, deadline);
+            case RegionRequest.Split split -> split(open, split, true, deadline);
             case RegionRequest.TransferLeader transfer -> transferLeader(open, transfer);
             case RegionRequest.Collect collect -> collect(open, collect, deadline);
             case RegionRequest.Destroy destroy ->
@@ -268,12 +322,30 @@ public final class RegionReplica {
         return open.writes.runOnePhase(prewrite.header(), keys, command, deadline);
     }
 
-    private RegionReply split(Opened open, RegionRequest.Split split, Deadline deadline) {
+    private RegionReply split(
+            Opened open, RegionRequest.Split split, boolean isManual, Deadline deadline) {
         RegionDescriptor descriptor = machine.descriptor();
         if (!split.header().epoch().equals(descriptor.epoch())) {
             return open.routing.epochNotMatch();
         }
-        if (!RegionMachine.Division.isPossible(descriptor, split.at(), split.newRegions())) {
+        RegionError frozen = open.routing.staleEpoch(split.header());
+        if (frozen != null) {
+            return frozen;
+        }
+        if (isManual
+                && split.at().equals(List.of(descriptor.range().start()))
+                && !machine.mergeState().isManual()) {
+            return propose(
+                    open,
+                    split.header(),
+                    new RegionEntry.Merge(descriptor.epoch(), new MergeStep.KeepBoundary()),
+                    deadline,
+                    _ -> new RegionReply.Split(null, List.of(machine.descriptor())));
+        }
+        // A request that is repeated after its regions were merged again must not reuse their ids.
+        if (!RegionMachine.Division.isPossible(descriptor, split.at(), split.newRegions())
+                || split.newRegions().stream()
+                        .anyMatch(id -> RegionRecords.tombstone(context.engine(), id) != null)) {
             return new RegionError.KeyNotInRegion(descriptor);
         }
         open.writes.storeLocks(deadline);
@@ -283,7 +355,7 @@ public final class RegionReplica {
         return propose(
                 open,
                 split.header(),
-                new RegionEntry.Split(descriptor.epoch(), split.at(), split.newRegions()),
+                new RegionEntry.Split(descriptor.epoch(), split.at(), split.newRegions(), isManual),
                 deadline,
                 result -> {
                     if (result instanceof ApplyResult.Divided(List<RegionDescriptor> regions)) {
@@ -407,6 +479,7 @@ public final class RegionReplica {
         @Override
         public void divided(List<RegionDescriptor> newRegions) {
             context.metrics().splits().increment();
+            load.wasSplit();
             Leadership.Reign reign = leadership.current();
             if (reign != null) {
                 reign.held().keepOnly(machine.descriptor().range());
@@ -416,6 +489,27 @@ public final class RegionReplica {
                 waiters.rerouteAll(open.routing.epochNotMatch());
             }
             context.births().born(newRegions, guard.newestRead(), closed.get(), isLeading());
+        }
+
+        /// Whatever a split left of locks in memory would hide the neighbour's stored ones.
+        @Override
+        public void widening(Timestamp newestRead) {
+            guard.read(newestRead);
+            Leadership.Reign reign = leadership.current();
+            if (reign != null) {
+                reign.held().keepOnly(machine.descriptor().range());
+            }
+        }
+
+        @Override
+        public void versionChanged() {
+            replaced();
+        }
+
+        @Override
+        public void lost() {
+            close();
+            context.births().lost(machine.descriptor().id());
         }
 
         @Override

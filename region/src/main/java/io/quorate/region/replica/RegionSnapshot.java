@@ -13,6 +13,7 @@ import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.RegionCodecs;
+import io.quorate.region.merge.MergeState;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.tso.api.Timestamp;
@@ -31,8 +32,13 @@ final class RegionSnapshot implements SnapshotSource {
     private static final List<Family> FAMILIES = List.of(Family.DEFAULT, Family.LOCK, Family.WRITE);
 
     /// What is said of a snapshot before it is sent.
-    record Label(RegionDescriptor region, Retention retention, long unswept, Timestamp newest) {
-        private static final int VERSION = 2;
+    record Label(
+            RegionDescriptor region,
+            Retention retention,
+            long unswept,
+            Timestamp newest,
+            MergeState mergeState) {
+        private static final int VERSION = 3;
 
         ByteSlice encode() {
             ByteWriter out = new ByteWriter();
@@ -42,10 +48,11 @@ final class RegionSnapshot implements SnapshotSource {
             out.putLong(retention.collected().value());
             out.putVarLong(unswept);
             out.putLong(newest.value());
+            mergeState.write(out);
             return out.toSlice();
         }
 
-        /// Reads those without a retention too, of version 1.
+        /// Reads those of version 1, without a retention, and of version 2, without a merge state, too.
         static Label decode(ByteSlice bytes) {
             ByteReader in = new ByteReader(bytes);
             int version = in.getByte();
@@ -55,14 +62,15 @@ final class RegionSnapshot implements SnapshotSource {
             RegionDescriptor region = RegionCodecs.DESCRIPTOR.read(in);
             Label label =
                     version == 1
-                            ? new Label(region, Retention.ALL, 0, Timestamp.ZERO)
+                            ? new Label(region, Retention.ALL, 0, Timestamp.ZERO, MergeState.MANUAL)
                             : new Label(
                                     region,
                                     new Retention(
                                             new Timestamp(in.getLong()),
                                             new Timestamp(in.getLong())),
                                     in.getVarLong(),
-                                    new Timestamp(in.getLong()));
+                                    new Timestamp(in.getLong()),
+                                    version == 2 ? MergeState.MANUAL : MergeState.read(in));
             in.expectEnd();
             return label;
         }
@@ -70,20 +78,16 @@ final class RegionSnapshot implements SnapshotSource {
 
     private final EngineSnapshot engine;
     private final RegionDescriptor region;
-    private final Retention retention;
+    private final Label label;
     private final RegionRecords.Applied applied;
     private final Membership members;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     RegionSnapshot(
-            EngineSnapshot engine,
-            RegionDescriptor region,
-            Retention retention,
-            RegionRecords.Applied applied,
-            Membership members) {
+            EngineSnapshot engine, Label label, RegionRecords.Applied applied, Membership members) {
         this.engine = engine;
-        this.region = region;
-        this.retention = retention;
+        this.region = label.region();
+        this.label = label;
         this.applied = applied;
         this.members = members;
     }
@@ -133,7 +137,7 @@ final class RegionSnapshot implements SnapshotSource {
 
     @Override
     public ByteSlice label() {
-        return new Label(region, retention, applied.unswept(), applied.newest()).encode();
+        return label.encode();
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 /// @param births told of the regions a split made
 /// @param written told how many bytes went into the engine
 /// @param ranges which replica owns which keys
+/// @param merged removes the replicas of regions that were merged away
 /// @param installs shared while a snapshot is installed, exclusive while a page is swept
 /// @param sweeps told which regions have something to delete
 /// @param garbageMin how many records are worth that at least
@@ -36,6 +37,7 @@ public record ReplicaContext(
         Births births,
         Written written,
         StoreRanges ranges,
+        MergedReplicas merged,
         ReadWriteLock installs,
         Sweeps sweeps,
         long garbageMin) {
@@ -53,6 +55,9 @@ public record ReplicaContext(
 
         /// This store does not belong to the region any more and holds nothing of it.
         void destroyed(RegionId region);
+
+        /// The replica cannot follow its log any further. It is to be destroyed, and filled again by its leader.
+        void lost(RegionId region);
     }
 
     /// Counts what is not flushed. Must not block.

@@ -24,9 +24,17 @@ final class Routing {
         this.machine = machine;
     }
 
+    /// As [#moved], and the region is not frozen for a merge.
+    @Nullable RegionError staleEpoch(RegionHeader header) {
+        RegionError moved = moved(header);
+        return moved == null && machine.mergeState().isFrozen()
+                ? new RegionError.ServerBusy("the region is being merged")
+                : moved;
+    }
+
     /// Null if the request knows the borders as they are here. Its keys move with the borders only, so
     /// a change of members does not matter.
-    @Nullable RegionError staleEpoch(RegionHeader header) {
+    @Nullable RegionError moved(RegionHeader header) {
         RegionEpoch epoch = machine.descriptor().epoch();
         return header.epoch().version() == epoch.version() ? null : epochNotMatch();
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A range is owned from the moment its descriptor is in the engine, whether or not its replica is open. A snapshot
 /// reserves its range while it is in transit: otherwise a region from before a split and its child could both be
-/// accepted, and one would overwrite the other.
+/// accepted, and one would overwrite the other. Reservations never overlap each other, and overlap only those owners that
+/// the snapshot replaces.
 public final class StoreRanges {
     /// A reservation is renewed when its snapshot has arrived, and is kept from when Raft accepts that.
     private static final long RESERVED_NANOS = 30_000_000_000L;
@@ -42,10 +43,10 @@ public final class StoreRanges {
 
     private record Owner(RegionId region, KeyRange range) {}
 
-    private record Reservation(KeyRange range, long untilNanos) {}
+    private record Reservation(KeyRange range, long version, long untilNanos) {}
 
     /// @param flush makes the engine durable
-    /// @param isInstalling whether Raft has accepted a snapshot for a region that owns nothing yet
+    /// @param isInstalling whether Raft has accepted a snapshot for a region and not installed it yet
     public StoreRanges(Clock clock, Runnable flush, Predicate<RegionId> isInstalling) {
         this.clock = clock;
         this.flush = flush;
@@ -64,21 +65,63 @@ public final class StoreRanges {
 
     /// Records the ranges that the engine now has for these regions. A region that shrinks comes first.
     public void own(List<RegionDescriptor> regions) {
+        own(regions, List.of());
+    }
+
+    /// As [#own(List)], in one step with the release of the regions that they took over.
+    void own(List<RegionDescriptor> regions, List<RegionId> merged) {
         lock.lock();
         try {
-            regions.forEach(this::put);
+            merged.forEach(this::release);
+            for (RegionDescriptor region : regions) {
+                put(region.id(), region.range());
+                endReservation(region.id(), region.epoch().version() - 1);
+            }
         } finally {
             lock.unlock();
         }
     }
 
-    /// A snapshot is about to be written. What its region owned before stays its own until [#own].
+    /// A snapshot is about to be written. What its region owned before stays its own until [#endInstall].
     void beginInstall(RegionDescriptor region) {
         lock.lock();
         try {
-            if (!byId.containsKey(region.id())) {
-                put(region);
-            }
+            Owner before = byId.get(region.id());
+            put(
+                    region.id(),
+                    before == null ? region.range() : wider(before.range(), region.range()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void endInstall(RegionDescriptor region) {
+        lock.lock();
+        try {
+            put(region.id(), region.range());
+            endReservation(region.id(), region.epoch().version());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Whether a snapshot of the region may be on its way in.
+    boolean isReserved(RegionId region) {
+        lock.lock();
+        try {
+            expireReservations();
+            return reservations.containsKey(region);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Whether a snapshot of a third region may be on its way to the keys of a merge's source.
+    boolean isReservedByOthers(RegionDescriptor source, RegionId target) {
+        lock.lock();
+        try {
+            return reservers(source.range()).stream()
+                    .anyMatch(id -> !id.equals(source.id()) && !id.equals(target));
         } finally {
             lock.unlock();
         }
@@ -88,6 +131,7 @@ public final class StoreRanges {
     public void release(RegionId region) {
         lock.lock();
         try {
+            reservations.remove(region);
             remove(region);
         } finally {
             lock.unlock();
@@ -96,27 +140,30 @@ public final class StoreRanges {
 
     /// Reserves the range of a snapshot. Returns the region that is in the way; null on success. Then no crash
     /// brings back an earlier owner of these keys.
-    @Nullable RegionId reserve(RegionDescriptor offered) {
+    ///
+    /// @param yields whether the snapshot may replace that owner
+    @Nullable RegionId reserve(RegionDescriptor offered, Predicate<RegionId> yields) {
         long seenReleases;
         lock.lock();
         try {
-            RegionId obstacle = obstacle(offered);
+            RegionId obstacle = obstacle(offered, yields);
             if (obstacle != null) {
                 return obstacle;
             }
-            if (!byId.containsKey(offered.id())) {
-                // An earlier, wider snapshot of the region may still be installed.
-                Reservation earlier = reservations.get(offered.id());
-                KeyRange range =
-                        earlier != null
-                                        && earlier.range()
-                                                .intersect(offered.range())
-                                                .equals(offered.range())
-                                ? earlier.range()
-                                : offered.range();
-                reservations.put(
-                        offered.id(), new Reservation(range, clock.nanos() + RESERVED_NANOS));
-            }
+            // An earlier snapshot of the region may still be installed.
+            Reservation renewed =
+                    new Reservation(
+                            offered.range(),
+                            offered.epoch().version(),
+                            clock.nanos() + RESERVED_NANOS);
+            reservations.merge(
+                    offered.id(),
+                    renewed,
+                    (earlier, _) ->
+                            new Reservation(
+                                    wider(earlier.range(), renewed.range()),
+                                    Math.max(earlier.version(), renewed.version()),
+                                    renewed.untilNanos()));
             if (releases == durableReleases) {
                 return null;
             }
@@ -134,40 +181,61 @@ public final class StoreRanges {
         }
     }
 
-    private @Nullable RegionId obstacle(RegionDescriptor offered) {
+    private @Nullable RegionId obstacle(RegionDescriptor offered, Predicate<RegionId> yields) {
+        for (RegionId other : reservers(offered.range())) {
+            if (!other.equals(offered.id())) {
+                return other;
+            }
+        }
+        for (RegionId other : owners(offered.range())) {
+            if (!other.equals(offered.id()) && !yields.test(other)) {
+                return other;
+            }
+        }
+        return null;
+    }
+
+    private List<RegionId> reservers(KeyRange range) {
+        expireReservations();
+        return reservations.entrySet().stream()
+                .filter(each -> !each.getValue().range().intersect(range).isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void expireReservations() {
         long now = clock.nanos();
         reservations
                 .entrySet()
                 .removeIf(each ->
                         each.getValue().untilNanos() - now < 0
                                 && !isInstalling.test(each.getKey()));
-        List<RegionId> others = owners(offered.range());
-        reservations.forEach((region, reserved) -> {
-            if (!reserved.range().intersect(offered.range()).isEmpty()) {
-                others.add(region);
-            }
-        });
-        return others.stream()
-                .filter(region -> !region.equals(offered.id()))
-                .findFirst()
-                .orElse(null);
     }
 
-    private void put(RegionDescriptor region) {
-        Owner owner = new Owner(region.id(), region.range());
-        if (owner.equals(byId.get(region.id()))) {
+    private void endReservation(RegionId region, long upToVersion) {
+        reservations.computeIfPresent(
+                region, (_, reserved) -> reserved.version() <= upToVersion ? null : reserved);
+    }
+
+    /// Of two ranges of one region, which have the same start.
+    private static KeyRange wider(KeyRange one, KeyRange other) {
+        return one.intersect(other).equals(other) ? one : other;
+    }
+
+    private void put(RegionId region, KeyRange range) {
+        Owner owner = new Owner(region, range);
+        if (owner.equals(byId.get(region))) {
             return;
         }
-        remove(region.id());
-        List<RegionId> others = owners(region.range());
+        remove(region);
+        List<RegionId> others = owners(range);
         Check.that(
-                others.isEmpty(), "regions of a store never overlap: %s", List.of(region, others));
-        byId.put(region.id(), owner);
-        byStart.put(region.range().start(), owner);
+                others.isEmpty(), "regions of a store never overlap: %s", List.of(owner, others));
+        byId.put(region, owner);
+        byStart.put(range.start(), owner);
     }
 
     private void remove(RegionId region) {
-        reservations.remove(region);
         Owner owner = byId.remove(region);
         if (owner != null) {
             byStart.remove(owner.range().start());

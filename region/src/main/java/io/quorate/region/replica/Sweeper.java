@@ -53,7 +53,8 @@ final class Sweeper {
         // Half of a snapshot may show a deletion without the versions that it hides.
         Lock noInstalls = context.installs().writeLock();
         while (from != null) {
-            if (stopped.getAsBoolean()) {
+            // An installed snapshot is swept anew.
+            if (stopped.getAsBoolean() || machine.replacements() % 2 != 0) {
                 return;
             }
             if (!noInstalls.tryLock()) {

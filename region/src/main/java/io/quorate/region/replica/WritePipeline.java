@@ -305,11 +305,10 @@ final class WritePipeline {
         }
 
         private Promise<ProposeResult> propose(Leadership.Reign reign, Judged judged) {
+            // Not the current epoch: a split may have been applied since the keys were checked.
             RegionEntry entry =
                     new RegionEntry.Write(
-                            machine.descriptor().epoch(),
-                            judged.command().opensFor(),
-                            judged.outcome().writes());
+                            header.epoch(), judged.command().opensFor(), judged.outcome().writes());
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {
                 throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)

@@ -7,15 +7,12 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient;
-import io.quorate.region.api.RegionClient.SendResult;
-import io.quorate.region.api.RegionId;
-import io.quorate.region.api.RegionRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class PreSplitter {
     private static final Logger log = LoggerFactory.getLogger(PreSplitter.class);
     private static final long BULK_BYTES = 256 << 10;
-    private static final long SPLIT_NANOS = 2_000_000_000L;
+
     private static final int KEYS_PER_SPLIT = 64;
     private static final int LOADS_MAX = 1_024;
 
@@ -34,7 +31,7 @@ public final class PreSplitter {
     private static final int VERSION_BYTES = 32;
 
     private final RegionClient client;
-    private final IntToLongFunction allocateIds;
+    private final Predicate<List<ByteSlice>> split;
     private final long partBytes;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -46,9 +43,10 @@ public final class PreSplitter {
         private long bytes;
     }
 
-    public PreSplitter(RegionClient client, IntToLongFunction allocateIds, long regionBytesMax) {
+    /// @param split splits a region at ascending keys, and says whether it did
+    public PreSplitter(RegionClient client, Predicate<List<ByteSlice>> split, long regionBytesMax) {
         this.client = client;
-        this.allocateIds = allocateIds;
+        this.split = split;
         this.partBytes = regionBytesMax / 2;
     }
 
@@ -63,7 +61,7 @@ public final class PreSplitter {
                 KeyRange region = client.regionOf(mutations.get(next).key()).range();
                 List<ByteSlice> cuts = new ArrayList<>();
                 next = count(region, mutations, next, cuts);
-                if (!cuts.isEmpty() && !split(cuts)) {
+                if (!cuts.isEmpty() && !split.test(cuts)) {
                     return;
                 }
             }
@@ -101,14 +99,5 @@ public final class PreSplitter {
         } finally {
             lock.unlock();
         }
-    }
-
-    private boolean split(List<ByteSlice> keys) {
-        List<RegionId> ids = RegionId.sequence(allocateIds.applyAsLong(keys.size()), keys.size());
-        return client.send(
-                        keys.getFirst(),
-                        SPLIT_NANOS,
-                        header -> new RegionRequest.Split(header, keys, ids))
-                instanceof SendResult.Answered;
     }
 }

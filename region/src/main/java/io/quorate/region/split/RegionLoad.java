@@ -9,6 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ public final class RegionLoad {
     /// At most one in so many commits may have keys on both sides.
     private static final int CROSSING_SHARE = 10;
 
+    /// A new leader knows the load after so many rounds.
+    private static final int MEASURED_ROUNDS = 3;
+
+    private final AtomicLong idleNanos = new AtomicLong();
+    private final AtomicInteger ledRounds = new AtomicInteger();
     private final LongAdder requests = new LongAdder();
     private volatile @Nullable BlockingQueue<Span> sampling;
     private volatile long perSecond;
@@ -59,6 +66,21 @@ public final class RegionLoad {
 
     public long perSecond() {
         return perSecond;
+    }
+
+    /// For how long the region was neither split nor busy, as far as this replica saw; -1 until it has led for some rounds.
+    public long idleNanos() {
+        return ledRounds.get() < MEASURED_ROUNDS ? -1 : idleNanos.get();
+    }
+
+    public void wasSplit() {
+        idleNanos.set(0);
+    }
+
+    /// After [#endRound], with the same time.
+    public void countIdleness(long nanos, boolean isLeading, long idlePerSecondMax) {
+        ledRounds.updateAndGet(rounds -> isLeading ? Math.min(rounds + 1, MEASURED_ROUNDS) : 0);
+        idleNanos.updateAndGet(idle -> perSecond > idlePerSecondMax ? 0 : idle + nanos);
     }
 
     /// Returns a key to split at, or null.

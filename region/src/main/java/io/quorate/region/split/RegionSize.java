@@ -20,12 +20,18 @@ public final class RegionSize {
     /// One scan ends after so many split keys; the rest is the next region's business.
     private static final int KEYS_MAX = 16;
 
+    /// So much is counted of a region from which nothing was removed since it was opened.
+    private static final long FIRST_COUNT_BYTES = 64 << 10;
+
     private final StorageEngine engine;
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong removals = new AtomicLong();
 
     /// Owned by the thread that calls [#splitKeys].
     private @Nullable Measure measure;
+
+    /// The last result of [#bytes].
+    private volatile @Nullable Measure counted;
 
     /// @param removals the counter before measuring, as `written`
     private record Measure(long bytes, boolean scanned, long removals, long written) {}
@@ -47,6 +53,33 @@ public final class RegionSize {
     /// Data left the region or was replaced.
     public void invalidate() {
         removals.incrementAndGet();
+    }
+
+    /// The size, for merges. The engine's estimate includes deleted data until that is compacted, so after a removal the
+    /// region is counted, up to `countedMax`. For any thread.
+    public long bytes(Supplier<KeyRange> region, long countedMax) {
+        long removalsNow = removals.get();
+        long writtenNow = written.get();
+        KeyRange range = region.get();
+        Measure known = counted;
+        if (known == null || known.removals() != removalsNow) {
+            long limit = removalsNow == 0 ? Math.min(FIRST_COUNT_BYTES, countedMax) : countedMax;
+            long bytes = count(range, limit);
+            known = new Measure(bytes, bytes < limit, removalsNow, writtenNow);
+            counted = known;
+        }
+        return known.scanned()
+                ? known.bytes() + Math.max(0, writtenNow - known.written())
+                : Math.max(known.bytes(), estimate(engine, range));
+    }
+
+    private long count(KeyRange range, long limit) {
+        try (EngineSnapshot snapshot = engine.snapshot()) {
+            long records = snapshot.countBytes(Family.WRITE, lower(range), upper(range), limit);
+            return records
+                    + snapshot.countBytes(
+                            Family.DEFAULT, lower(range), upper(range), limit - records);
+        }
     }
 
     /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger. Scans the region when

@@ -39,18 +39,18 @@ class StoreRangesTest {
 
     @Test
     void aReservationExpiresUnlessItsSnapshotWasAccepted() {
-        assertThat(ranges.reserve(region(2, "", null))).isNull();
-        assertThat(ranges.reserve(region(2, "", "m"))).isNull();
-        assertThat(ranges.reserve(region(3, "m", null)))
+        assertThat(ranges.reserve(region(2, "", null), _ -> false)).isNull();
+        assertThat(ranges.reserve(region(2, "", "m"), _ -> false)).isNull();
+        assertThat(ranges.reserve(region(3, "m", null), _ -> false))
                 .as("the wider snapshot may still come")
                 .isEqualTo(new RegionId(2));
 
         installing.add(new RegionId(2));
         world.runFor(Duration.ofMinutes(1));
-        assertThat(ranges.reserve(region(3, "m", null))).isEqualTo(new RegionId(2));
+        assertThat(ranges.reserve(region(3, "m", null), _ -> false)).isEqualTo(new RegionId(2));
 
         installing.clear();
-        assertThat(ranges.reserve(region(3, "m", null))).isNull();
+        assertThat(ranges.reserve(region(3, "m", null), _ -> false)).isNull();
     }
 
     @Test
@@ -58,9 +58,9 @@ class StoreRangesTest {
         ranges.own(List.of(region(2, "", null)));
         ranges.own(List.of(region(2, "", "m"), region(3, "m", null)));
 
-        assertThat(ranges.reserve(region(3, "m", null))).isNull();
+        assertThat(ranges.reserve(region(3, "m", null), _ -> false)).isNull();
         assertThat(flushes).isEqualTo(1);
-        assertThat(ranges.reserve(region(3, "m", null))).isNull();
+        assertThat(ranges.reserve(region(3, "m", null), _ -> false)).isNull();
         assertThat(flushes).isEqualTo(1);
     }
 

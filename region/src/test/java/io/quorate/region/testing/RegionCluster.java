@@ -14,6 +14,7 @@ import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.SplitConfig;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.StorageEngine;
@@ -53,6 +54,7 @@ public final class RegionCluster implements AutoCloseable {
     private boolean keepsMembers;
     private final Set<NodeId> rebuilt = new HashSet<>();
     private SplitConfig split = SplitConfig.STANDARD;
+    private MergePolicy mergePolicy = MergePolicy.KEEP_MANUAL;
     private long nextId = 16_384;
     private NodeId directoryHost = NODES.getFirst();
 
@@ -95,6 +97,12 @@ public final class RegionCluster implements AutoCloseable {
     /// For the stores that start from now on.
     public RegionCluster splitting(SplitConfig config) {
         split = config;
+        return this;
+    }
+
+    /// Likewise.
+    public RegionCluster merging(MergePolicy policy) {
+        mergePolicy = policy;
         return this;
     }
 
@@ -267,6 +275,7 @@ public final class RegionCluster implements AutoCloseable {
                 store.manage(
                         new RegionManagement(
                                 this::machines, () -> directoryHost, this::allocateIds, split));
+        store.startMerging(mergePolicy);
         nodes.put(env.node(), new Node(env, rafts, engine, store, router));
     }
 

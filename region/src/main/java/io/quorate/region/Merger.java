@@ -1,0 +1,216 @@
+package io.quorate.region;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.MergePolicy;
+import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionStatus;
+import io.quorate.region.merge.Neighbour;
+import io.quorate.region.replica.RegionReplica;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides which of the regions that a store leads take over their right neighbours. One thread runs the rounds.
+final class Merger {
+    private static final Logger log = LoggerFactory.getLogger(Merger.class);
+    private static final int CHECKS_PER_ROUND = 64;
+    private static final long CHECKING_NANOS = 1_000_000_000L;
+
+    /// They run together, so that they share the stores' flushes.
+    private static final int MERGES_PER_ROUND = 8;
+
+    /// A pair that does not qualify is checked so many times per idle time.
+    private static final int CHECKS_PER_IDLE_TIME = 10;
+
+    private static final int RETRY_ROUNDS_MAX = 3;
+
+    /// Sizes as shares of the size at which a region splits.
+    private static final double SMALL_SHARE = 0.2;
+
+    private static final double MERGED_SHARE_MAX = 0.75;
+
+    private final Env env;
+    private final Map<RegionId, RegionReplica> replicas;
+    private final RegionLeaders leaders;
+    private final Merges merges;
+    private final SplitConfig config;
+    private final Map<RegionId, Long> dueNanos = new ConcurrentHashMap<>();
+
+    /// @param replicas a live view
+    Merger(
+            Env env,
+            Map<RegionId, RegionReplica> replicas,
+            RegionLeaders leaders,
+            Merges merges,
+            SplitConfig config) {
+        this.env = env;
+        this.replicas = replicas;
+        this.leaders = leaders;
+        this.merges = merges;
+        this.config = config;
+    }
+
+    /// Answers [Neighbour#SERVICE].
+    Optional<Neighbour> describe(long region) {
+        RegionReplica replica = replicas.get(new RegionId(region));
+        long idleNanos = replica == null ? -1 : idleNanos(replica);
+        if (replica == null || idleNanos < 0) {
+            return Optional.empty();
+        }
+        // First, so that a boundary that becomes manual meanwhile makes it stale.
+        RegionDescriptor descriptor = replica.descriptor();
+        return Optional.of(
+                new Neighbour(
+                        descriptor, replica.mergeState().isManual(), bytesOf(replica), idleNanos));
+    }
+
+    void round(MergePolicy policy) {
+        long beganNanos = env.clock().nanos();
+        Set<RegionId> taken = new HashSet<>();
+        List<Tasks.Task> running = new ArrayList<>();
+        try {
+            for (RegionReplica replica : due(beganNanos)) {
+                if (running.size() == MERGES_PER_ROUND
+                        || env.clock().nanos() - beganNanos > CHECKING_NANOS) {
+                    break;
+                }
+                Runnable merge = check(replica, policy, taken);
+                if (merge != null) {
+                    running.add(env.tasks().start("merge", Cancellation.shared(env, merge)));
+                }
+            }
+        } catch (QuorateException error) {
+            log.info("regions are merged later why={}", error.message());
+        } finally {
+            running.forEach(Tasks.Task::join);
+        }
+    }
+
+    /// The idle regions whose turn it is, longest waiting first.
+    private List<RegionReplica> due(long nowNanos) {
+        record Due(RegionReplica replica, long lateNanos) {}
+        dueNanos.keySet().retainAll(replicas.keySet());
+        List<Due> due = new ArrayList<>();
+        replicas.forEach((id, replica) -> {
+            if (idleNanos(replica) < config.mergeIdleNanos()) {
+                replica.seekPartner(null);
+                return;
+            }
+            long lateNanos = nowNanos - dueNanos.computeIfAbsent(id, _ -> nowNanos);
+            if (lateNanos >= 0) {
+                due.add(new Due(replica, lateNanos));
+            }
+        });
+        return due.stream()
+                .sorted(Comparator.comparingLong(Due::lateNanos).reversed())
+                .limit(CHECKS_PER_ROUND)
+                .map(Due::replica)
+                .toList();
+    }
+
+    /// The merge to run now, if any. Neighbours on different nodes are left to placement first.
+    ///
+    /// @param taken the regions in this round's merges
+    private @Nullable Runnable check(
+            RegionReplica replica, MergePolicy policy, Set<RegionId> taken) {
+        RegionDescriptor target = replica.descriptor();
+        ByteSlice boundary = target.range().end();
+        if (boundary == null) {
+            checkLater(target);
+            return null;
+        }
+        checkSoon(target);
+        if (taken.contains(target.id())) {
+            return null;
+        }
+        RegionStatus next = leaders.locate(boundary);
+        NodeId leader = next.leader();
+        Optional<Neighbour> answer =
+                leaders.call(leader, Neighbour.SERVICE, next.region().id().value());
+        if (leader == null || answer == null || answer.isEmpty()) {
+            return null;
+        }
+        RegionDescriptor source = answer.get().region();
+        if (!source.range().start().equals(boundary) || taken.contains(source.id())) {
+            return null;
+        }
+        if (!qualifies(replica, answer.get(), policy)) {
+            replica.seekPartner(null);
+            checkLater(target);
+            return null;
+        }
+        replica.seekPartner(source.id());
+        if (!Set.copyOf(source.replicas()).equals(Set.copyOf(target.replicas()))) {
+            return null;
+        }
+        taken.addAll(List.of(target.id(), source.id()));
+        return () -> {
+            Merges.Outcome outcome = merges.merge(replica, target, source, leader);
+            replica.seekPartner(null);
+            switch (outcome) {
+                case MERGED -> dueNanos.remove(target.id());
+                case NOT_READY -> checkLater(target);
+                case ABORTED -> checkSoon(target);
+            }
+        };
+    }
+
+    private boolean qualifies(RegionReplica target, Neighbour source, MergePolicy policy) {
+        // A partner may have been moved to a new replica, which has not seen it idle for long.
+        long idleNanosMin =
+                source.region().id().equals(target.partner()) ? 1 : config.mergeIdleNanos();
+        if (source.idleNanos() < idleNanosMin
+                || !policy.allows(
+                        target.descriptor().range(), source.region().range(), source.isManual())) {
+            return false;
+        }
+        long bytes = bytesOf(target);
+        long smaller = Math.min(bytes, source.bytes());
+        return smaller == 0
+                || (smaller < smallBytes()
+                        && bytes + source.bytes()
+                                <= (long) (MERGED_SHARE_MAX * (double) config.regionBytesMax()));
+    }
+
+    /// Negative unless the region is led here, has been measured and is in no merge.
+    private static long idleNanos(RegionReplica replica) {
+        return replica.isLeading() && !replica.mergeState().isMerging()
+                ? replica.load().idleNanos()
+                : -1;
+    }
+
+    private long bytesOf(RegionReplica replica) {
+        return replica.size().bytes(() -> replica.descriptor().range(), smallBytes());
+    }
+
+    private long smallBytes() {
+        return Math.max(1, (long) (SMALL_SHARE * (double) config.regionBytesMax()));
+    }
+
+    /// After a random pause, so that neighbours on different stores do not keep aborting each other's merges.
+    private void checkSoon(RegionDescriptor region) {
+        postpone(region, env.random().nextInt(RETRY_ROUNDS_MAX) * config.roundNanos());
+    }
+
+    private void checkLater(RegionDescriptor region) {
+        postpone(region, config.mergeIdleNanos() / CHECKS_PER_IDLE_TIME);
+    }
+
+    private void postpone(RegionDescriptor region, long nanos) {
+        dueNanos.put(region.id(), env.clock().nanos() + nanos);
+    }
+}
