@@ -29,6 +29,7 @@ import io.quorate.sql.exec.distributed.ClusterStages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
@@ -185,6 +186,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         files,
                         stages,
                         new ClusterSessions(env, meta::nodes, new OwnSessions()),
+                        new ClusterLocks(env, meta, oracle, transactions.waitGraph()),
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         regions);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
@@ -260,6 +262,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public void start() {
         files.clear();
         stages.start();
+        services.locks().start();
         schemas.start();
         services.sequences().start();
         services.statistics().start();
@@ -327,5 +330,6 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         services.statistics().stop();
         services.sequences().stop();
         schemas.stop();
+        services.locks().stop();
     }
 }

@@ -23,6 +23,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.api.WaitGraph;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.GarbageCollector;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions implements TransactionManager {
     private final Services services;
     private final DetectorHost oracleLeader;
+    private final DetectorNode detector;
 
     public Transactions(
             Env env,
@@ -60,7 +62,7 @@ public final class Transactions implements TransactionManager {
             WriteMemory memory) {
         RegionCalls calls = new RegionCalls(env, regions);
         LockResolver resolver = new LockResolver(calls, oracle);
-        DetectorNode detector = new DetectorNode(env, detectorHost);
+        detector = new DetectorNode(env, detectorHost);
         KeepAlive keepAlive = new KeepAlive(calls);
         this.oracleLeader = detectorHost;
         this.services =
@@ -131,6 +133,11 @@ public final class Transactions implements TransactionManager {
     public long staleLagNanos() {
         StaleSnapshot snapshot = services.calls().staleSnapshot();
         return snapshot == null ? Long.MAX_VALUE : snapshot.lagNanos();
+    }
+
+    @Override
+    public WaitGraph waitGraph() {
+        return detector;
     }
 
     @Override

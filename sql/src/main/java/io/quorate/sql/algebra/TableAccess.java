@@ -10,19 +10,24 @@ import org.jspecify.annotations.Nullable;
 
 /// How a statement reads stored tables, its subqueries and common table expressions included.
 ///
-/// @param locksRows whether it has a locking clause such as FOR UPDATE
-public record TableAccess(List<TableDescriptor> scanned, boolean locksRows) {
-    public static final TableAccess NONE = new TableAccess(List.of(), false);
+/// @param locked the tables under a locking clause such as FOR UPDATE
+public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> locked) {
+    public static final TableAccess NONE = new TableAccess(List.of(), List.of());
 
     public static TableAccess of(BoundStatement statement) {
         Collector found = new Collector();
         found.statement(statement);
-        return new TableAccess(List.copyOf(found.scanned.values()), found.locksRows);
+        return new TableAccess(
+                List.copyOf(found.scanned.values()), List.copyOf(found.locked.values()));
+    }
+
+    public boolean locksRows() {
+        return !locked.isEmpty();
     }
 
     private static final class Collector {
         private final Map<Long, TableDescriptor> scanned = new TreeMap<>();
-        private boolean locksRows;
+        private final Map<Long, TableDescriptor> locked = new TreeMap<>();
 
         void statement(BoundStatement statement) {
             switch (statement) {
@@ -80,7 +85,9 @@ public record TableAccess(List<TableDescriptor> scanned, boolean locksRows) {
         }
 
         private void visit(Rel rel) {
-            locksRows |= rel instanceof Rel.LockRows;
+            if (rel instanceof Rel.LockRows lock) {
+                lock.targets().forEach(target -> locked.put(target.table().oid(), target.table()));
+            }
             if (rel instanceof Rel.Change change) {
                 statement(change.statement());
             }

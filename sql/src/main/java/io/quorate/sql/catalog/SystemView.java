@@ -1,6 +1,7 @@
 package io.quorate.sql.catalog;
 
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -36,6 +37,7 @@ public record SystemView(
     /// @param settings the session's, in the order of their names
     /// @param prepared the session's, as `settings`
     /// @param sessions those of the cluster
+    /// @param locks those of the cluster
     /// @param nowMicros when the transaction began; microseconds since 2000-01-01 UTC
     public record SystemContext(
             Schema schema,
@@ -44,6 +46,7 @@ public record SystemView(
             Supplier<List<PreparedStatement>> prepared,
             Supplier<List<OpenCursor>> cursors,
             Supplier<List<SessionActivity>> sessions,
+            Supplier<LockListing> locks,
             Function<SequenceDescriptor, SequencePosition> positions,
             long nowMicros,
             Supplier<List<String>> searchPath,

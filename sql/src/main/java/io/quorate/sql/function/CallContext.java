@@ -59,5 +59,7 @@ public interface CallContext {
     /// @param timeoutMillis 0 to wait for nothing
     boolean endSession(int processId, long timeoutMillis);
 
+    LockCalls locks();
+
     CatalogLookup catalog();
 }

@@ -65,6 +65,10 @@ public final class TableKeys {
         filled = true;
     }
 
+    public TableDescriptor table() {
+        return table;
+    }
+
     public List<Reference> references() {
         return references;
     }

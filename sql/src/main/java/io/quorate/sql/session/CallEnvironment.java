@@ -12,7 +12,9 @@ import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.sequence.SequenceCache;
+import io.quorate.sql.session.locking.AdvisoryLocks;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.system.RelationSizes;
@@ -238,6 +240,12 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     private void warn(String message) {
         session.notice(new Notice("WARNING", "01000", message, null, null));
+    }
+
+    @Override
+    public LockCalls locks() {
+        return new AdvisoryLocks(
+                services.locks(), transactions.locks(), schema.databaseOid(), this::warn);
     }
 
     @Override

@@ -100,7 +100,8 @@ final class CopyStatements {
                     where == null
                             ? null
                             : session.plan(CopyFilter.query(where, table, columns), schema, types);
-            if (transactions.guard().awaitWritable(plan.physical())) {
+            if (transactions.lockTables(plan.physical())
+                    && transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction =
                         isAlone
                                 ? transactions.forLoad(schema, table)
@@ -149,7 +150,8 @@ final class CopyStatements {
                         ErrorCode.READ_ONLY_SQL_TRANSACTION,
                         "cannot execute " + plan.physical().kind() + " in a read-only transaction");
             }
-            if (transactions.guard().awaitWritable(plan.physical())) {
+            if (transactions.lockTables(plan.physical())
+                    && transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction = transactions.forStatement(schema);
                 if (transactions.guard().admit(schema, plan.physical(), transaction)) {
                     return new UtilityResult.CopyOut(

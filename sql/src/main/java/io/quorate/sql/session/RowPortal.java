@@ -13,6 +13,7 @@ import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.portal.QueryPortal;
 import io.quorate.sql.session.service.Services;
@@ -139,6 +140,7 @@ final class RowPortal implements QueryPortal {
     /// @param inParts whether other statements may run before the last row is fetched
     private void begin(boolean inParts) {
         transactions.requireUsable();
+        transactions.locks().beginStatement();
         boolean mayRunAlone = session.takeSyncExpected() && transactions.isFresh();
         transactions.refreshSchema();
         Schema schema = transactions.schema();
@@ -195,7 +197,8 @@ final class RowPortal implements QueryPortal {
     private Schema unblockedSchema() {
         while (true) {
             Schema schema = transactions.schema();
-            if (transactions.guard().awaitWritable(planFor(schema).physical())) {
+            PhysicalPlan physical = planFor(schema).physical();
+            if (transactions.lockTables(physical) && transactions.guard().awaitWritable(physical)) {
                 return schema;
             }
             Cancellation.check();
@@ -246,6 +249,8 @@ final class RowPortal implements QueryPortal {
                 }
                 session.settings().rollbackTo(settings);
                 transactions.channels().rollbackTo(notifications);
+                transactions.locks().restartStatement();
+                transactions.locks().endTransaction();
             } catch (RuntimeException | Error broken) {
                 transaction.rollback();
                 throw broken;
@@ -272,6 +277,7 @@ final class RowPortal implements QueryPortal {
                     throw error;
                 }
                 admitted.transaction().restartStatement();
+                transactions.locks().restartStatement();
                 session.settings().rollbackTo(settings);
                 transactions.channels().rollbackTo(notifications);
                 admitted = admitInTransaction();

@@ -16,6 +16,7 @@ import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the statements of a session's transaction consistent with concurrent schema changes. A
@@ -184,7 +185,7 @@ final class SchemaGuard {
     }
 
     /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
-    void commit(Transaction transaction, Timestamp limit) {
+    void commit(Transaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
         if (held == null || transactions.changesSchema()) {
             // A schema change has validated its earlier writes under the schema lock.
@@ -192,7 +193,7 @@ final class SchemaGuard {
             return;
         }
         try {
-            transaction.commit(() -> Timestamp.min(limit, schemas.maxCommit(held)));
+            transaction.commit(() -> Timestamp.min(limit.get(), schemas.maxCommit(held)));
         } catch (QuorateException error) {
             if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
                 schemas.leases().unpinAtExpiry(held);

@@ -140,7 +140,12 @@ public final class SqlSession implements Session {
                                 database,
                                 processId,
                                 client,
-                                memory.state().open("a notification")));
+                                memory.state().open("a notification")),
+                        services.locks()
+                                .open(
+                                        processId,
+                                        () -> settings.forStatements().lockTimeoutMillis(),
+                                        client::disconnect));
         calls = new CallEnvironment(this, services, settings, transactions, schema);
         utilities = new Utilities(this, services, settings, transactions, cursors);
         known = new CachedPlans(this, services, transactions);
@@ -450,7 +455,8 @@ public final class SqlSession implements Session {
     @Override
     public <T> T attend(Supplier<T> request) {
         try {
-            return memory.statement().call(() -> cancels.attend(request));
+            return memory.statement()
+                    .call(() -> transactions.locks().attend(() -> cancels.attend(request)));
         } finally {
             memory.endStatements();
             cursors.chargeUnnamed();
@@ -488,6 +494,7 @@ public final class SqlSession implements Session {
         try {
             transactions.rollback();
         } finally {
+            transactions.locks().close();
             transactions.channels().close();
             memory.close();
             workspaces.closeAll();
@@ -508,6 +515,7 @@ public final class SqlSession implements Session {
                 named::listed,
                 cursors::listed,
                 services.sessions()::all,
+                services.locks()::list,
                 services.sequences()::position,
                 calls.transactionMicros(),
                 this::searchPath,

@@ -14,9 +14,13 @@ import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.DeferredChecker;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.notify.SessionChannels;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.locking.PlanLocks;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.setting.StatementSettings.ReadConsistency;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
@@ -46,6 +50,7 @@ final class TransactionState {
     private final TemporaryObjects temporary;
     private final SchemaGuard guard;
     private final SessionChannels channels;
+    private final SessionLocks locks;
     private boolean explicit;
     private boolean implicit;
     private boolean failed;
@@ -59,6 +64,8 @@ final class TransactionState {
     /// The age of a stale transaction's snapshot when it began; 0 for any other.
     private long readLagNanos;
 
+    private boolean readsThePast;
+
     /// @param bytes of this savepoint and those before it
     private record Savepoint(
             String name,
@@ -67,6 +74,7 @@ final class TransactionState {
             TemporaryObjects.State temporary,
             Settings.Mark settings,
             int channels,
+            int locks,
             long bytes) {}
 
     /// @param contexts makes one for a new statement of this transaction
@@ -78,7 +86,9 @@ final class TransactionState {
             Supplier<ExecutionContext> contexts,
             TemporaryObjects temporary,
             SessionMemory memory,
-            SessionChannels channels) {
+            SessionChannels channels,
+            SessionLocks locks) {
+        this.locks = locks;
         this.channels = channels;
         deferred = new DeferredChecks(memory.running());
         savepointMemory = memory.state().open("a savepoint");
@@ -102,13 +112,14 @@ final class TransactionState {
         return explicit;
     }
 
-    /// Whether a statement may run now; 25P02 after an error.
+    /// Whether a statement may run now; 25P02 after an error. Also throws if the session has lost a lock.
     void requireUsable() {
         if (failed) {
             throw new QuorateException(
                     ErrorCode.IN_FAILED_SQL_TRANSACTION,
                     "current transaction is aborted, commands ignored until end of transaction block");
         }
+        locks.requireHeld();
     }
 
     /// BEGIN; false if there is one already. A running implicit transaction becomes explicit.
@@ -153,6 +164,7 @@ final class TransactionState {
             open.setFollowerReads(
                     settings.forStatements().readConsistency() != ReadConsistency.LEADER);
             transaction = open;
+            locks.runs(open);
             beginWith(bound);
             firstStatement = true;
         }
@@ -178,6 +190,7 @@ final class TransactionState {
         if (schemas.store().version(stale.transaction()) == bound.version()) {
             guard.fixConfirmed(bound.catalog());
             readLagNanos = stale.lagNanos();
+            readsThePast = true;
             firstStatement = true;
         } else {
             transaction = null;
@@ -214,6 +227,7 @@ final class TransactionState {
         LockMode mode = table.isCheckedByItself() ? LockMode.OPTIMISTIC : lockMode();
         Transaction begun = manager.begin(options(false, mode));
         transaction = begun;
+        locks.runs(begun);
         beginWith(bound);
         firstStatement = false;
         return begun;
@@ -223,7 +237,9 @@ final class TransactionState {
     Transaction alone(LockMode mode) {
 
         // Only a statement without locks is checked as a whole and can run again at its commit.
-        return manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
+        Transaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
+        locks.runs(begun);
+        return begun;
     }
 
     /// Whether nothing ran yet, so that a statement may run alone.
@@ -323,6 +339,7 @@ final class TransactionState {
                         temporary.mark(),
                         changed,
                         channels.mark(),
+                        locks.mark(),
                         savepointMemory.bytes()));
     }
 
@@ -348,6 +365,7 @@ final class TransactionState {
         }
         failed = false;
         cursors.rollbackTo(index);
+        locks.rollbackTo(savepoint.locks());
     }
 
     private void keepSavepoints(int count) {
@@ -384,22 +402,41 @@ final class TransactionState {
                 }
                 commitWithNotifications(open);
             } else {
+                locks.requireHeld();
                 channels.commit(null, _ -> {});
             }
         } catch (QuorateException refused) {
             rollback();
             throw refused;
         }
-        forget(true);
-        if (own != null) {
-            own.afterCommit();
+        try {
+            forget(true);
+            if (own != null) {
+                own.afterCommit();
+            }
+        } finally {
+            locks.endTransaction();
         }
         return true;
     }
 
     /// Commits a transaction together with the pending LISTEN and NOTIFY commands.
     void commitWithNotifications(Transaction open) {
-        channels.commit(open, limit -> guard.commit(open, limit));
+        channels.commit(
+                open,
+                limit ->
+                        locks.commit(fence ->
+                                guard.commit(open, () -> Timestamp.min(limit, fence.get()))));
+    }
+
+    SessionLocks locks() {
+        return locks;
+    }
+
+    /// Takes the table locks of a statement. False if it has to be planned again, since it may have waited. A read of
+    /// the past takes none.
+    boolean lockTables(PhysicalPlan plan) {
+        return readsThePast || PlanLocks.take(plan, locks);
     }
 
     SessionChannels channels() {
@@ -409,12 +446,16 @@ final class TransactionState {
     void rollback() {
         Transaction open = transaction;
         SchemaTransaction own = changes;
-        forget(false);
-        if (open != null) {
-            open.rollback();
-        }
-        if (own != null) {
-            own.afterRollback();
+        try {
+            forget(false);
+            if (open != null) {
+                open.rollback();
+            }
+            if (own != null) {
+                own.afterRollback();
+            }
+        } finally {
+            locks.endTransaction();
         }
     }
 
@@ -438,11 +479,13 @@ final class TransactionState {
                 own.afterRollback();
             }
         }
+        locks.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().locks());
     }
 
     private void forget(boolean committed) {
         number++;
         readLagNanos = 0;
+        readsThePast = false;
         transaction = null;
         changes = null;
 

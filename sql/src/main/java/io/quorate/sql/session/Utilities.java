@@ -19,6 +19,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.locking.LockTables;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import java.util.List;
@@ -78,6 +79,7 @@ final class Utilities {
     /// False for statements that also work on a node that is cut off from its cluster.
     static boolean needsSchema(Statement statement) {
         return !(statement instanceof TransactionStatement || statement instanceof SessionStatement)
+                || statement instanceof SessionStatement.Lock
                 || (statement instanceof SessionStatement.ShowRegions show && show.table() != null);
     }
 
@@ -149,7 +151,7 @@ final class Utilities {
                 transactions.channels().send(notify.channel().text(), notify.payload());
                 yield done("NOTIFY");
             }
-            case SessionStatement.Lock lock -> throw unsupported("LOCK TABLE", lock.position());
+            case SessionStatement.Lock lock -> done(lock(lock));
             case TableStatement table -> changeSchema(() -> schemaStatements.run(table));
             case ObjectStatement object -> changeSchema(() -> schemaStatements.run(object));
             case RoleStatement role -> changeSchema(() -> schemaStatements.run(role));
@@ -267,6 +269,15 @@ final class Utilities {
         }
     }
 
+    private String lock(SessionStatement.Lock lock) {
+        if (!session.isInBlock()) {
+            requireBlock("LOCK TABLE");
+        }
+        new LockTables(transactions.locks(), transactions::schema, session.searchPath(), lock)
+                .run();
+        return "LOCK TABLE";
+    }
+
     private String discard(SessionStatement.Discard discard) {
         switch (discard.kind()) {
             case ALL -> {
@@ -278,6 +289,7 @@ final class Utilities {
                 settings.reset("all");
                 session.calls().discardSequences();
                 session.named().clear();
+                transactions.locks().unlockAdvisory();
                 transactions.channels().unlisten(null);
                 cursors.close(new UtilityStatement.CloseCursor(null, discard.position()));
                 transactions.temporary().discard();

@@ -15,6 +15,7 @@ import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.IndexFamily;
 import io.quorate.sql.system.pgcatalog.ListingFamily;
+import io.quorate.sql.system.pgcatalog.LockFamily;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
 import io.quorate.sql.system.pgcatalog.RoleFamily;
@@ -71,6 +72,7 @@ public final class SystemCatalog {
         new TypeFamily(types).register(contents);
         new RoutineFamily(functions).register(contents);
         new ClusterFamily(roles).register(contents);
+        LockFamily.register(contents);
         SequenceFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);

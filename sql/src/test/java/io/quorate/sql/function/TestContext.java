@@ -117,6 +117,11 @@ final class TestContext implements CallContext, CatalogLookup {
     }
 
     @Override
+    public LockCalls locks() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public List<String> listeningChannels() {
         throw new UnsupportedOperationException();
     }

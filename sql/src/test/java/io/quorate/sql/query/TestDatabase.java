@@ -20,7 +20,9 @@ import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -138,6 +140,7 @@ final class TestDatabase {
                         List::of,
                         List::of,
                         List::of,
+                        () -> new LockListing(List.of(), List.of()),
                         sequence -> new SequencePosition(sequence.first(), false),
                         0,
                         List::of,
@@ -216,6 +219,11 @@ final class TestDatabase {
 
         @Override
         public void sendNotification(String channel, String payload) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public LockCalls locks() {
             throw new UnsupportedOperationException();
         }
 

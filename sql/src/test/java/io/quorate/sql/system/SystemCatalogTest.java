@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -176,6 +177,7 @@ class SystemCatalogTest {
                         () -> List.of(),
                         () -> List.of(),
                         () -> List.of(),
+                        () -> new LockListing(List.of(), List.of()),
                         sequence -> new SequencePosition(sequence.first(), false),
                         0,
                         () -> SEARCH_PATH,

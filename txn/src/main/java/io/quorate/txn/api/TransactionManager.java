@@ -41,6 +41,11 @@ public interface TransactionManager {
     /// @param lagNanos the age of its snapshot when it began, at most
     record Stale(Transaction transaction, long lagNanos) {}
 
+    /// The deadlock detector, for waits that are not for row locks.
+    default WaitGraph waitGraph() {
+        return WaitGraph.NONE;
+    }
+
     /// What became of a transaction whose commit had an unknown outcome, by the token in the error's
     /// detail. Decides it if it is still open and its time ran out.
     Outcome outcome(String token);

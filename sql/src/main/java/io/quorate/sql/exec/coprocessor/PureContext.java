@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.function.LockCalls;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,11 @@ public final class PureContext implements CallContext {
 
     @Override
     public void sendNotification(String channel, String payload) {
+        throw noSession();
+    }
+
+    @Override
+    public LockCalls locks() {
         throw noSession();
     }
 

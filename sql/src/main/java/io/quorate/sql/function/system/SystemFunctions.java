@@ -35,6 +35,7 @@ public final class SystemFunctions {
         types(registry);
         sequences(registry);
         sleeping(registry);
+        LockFunctions.register(registry);
         registry.function("gen_random_uuid", (c, a) -> randomUuid(c));
     }
 

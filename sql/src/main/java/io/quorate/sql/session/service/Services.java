@@ -11,6 +11,7 @@ import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
+import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
@@ -38,5 +39,6 @@ public record Services(
         TemporaryFiles files,
         Stages stages,
         ClusterSessions sessions,
+        ClusterLocks locks,
         NotificationHub notifications,
         RegionClient regions) {}

@@ -1,0 +1,234 @@
+package io.quorate.sql.lock;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.sql.lock.host.LockHost;
+import io.quorate.sql.lock.host.SingleNodeAuthority;
+import io.quorate.sql.lock.model.LockListing;
+import io.quorate.sql.lock.model.LockSpace;
+import io.quorate.sql.lock.node.LockClient;
+import io.quorate.sql.lock.rpc.LockSync;
+import io.quorate.sql.lock.rpc.LockSync.Reply;
+import io.quorate.sql.lock.rpc.LockWire;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.LockAuthority;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.WaitGraph;
+import io.quorate.txn.api.WaitGraph.Blocker;
+import io.quorate.txn.api.WaitGraph.Waiter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+
+/// One node's part in the lock service: the client for its sessions, and the host while it leads the oracle.
+public final class ClusterLocks {
+    private static final long CALL_NANOS = 1_000_000_000L;
+
+    /// A waiter asks between two looks at its decision, so it must not wait long.
+    private static final long BLOCKERS_NANOS = 200_000_000L;
+
+    private final Env env;
+    private final ClusterMeta meta;
+    private final TimestampOracle oracle;
+    private final WaitGraph waitGraph;
+    private final LockAuthority authority;
+    private final Part tables;
+    private final Part advisory;
+    private final Map<Integer, SessionLocks> sessions = new ConcurrentSkipListMap<>();
+
+    private record Part(LockHost host, LockClient client) {}
+
+    public ClusterLocks(Env env, ClusterMeta meta, TimestampOracle oracle, WaitGraph waitGraph) {
+        this.env = env;
+        this.meta = meta;
+        this.oracle = oracle;
+        this.waitGraph = waitGraph;
+        LockAuthority replicated = meta.lockAuthority();
+        authority = replicated != null ? replicated : new SingleNodeAuthority(env.node(), oracle);
+        tables = newPart(LockSpace.TABLES);
+        advisory = newPart(LockSpace.ADVISORY);
+        env.network().serve(LockWire.SYNC, (from, sync) -> host(sync.space()).handle(from, sync));
+        env.network().serve(LockWire.BLOCKERS, (_, question) -> blockersHere(question));
+        env.network().serve(LockWire.LIST, (_, _) -> listHere());
+        env.network().listen(LockWire.WAKE, (_, space) -> client(space).wake());
+        waitGraph.identifyWaiters(this::waiterOf);
+    }
+
+    private Part newPart(LockSpace space) {
+        return new Part(
+                new LockHost(space, env.clock(), authority, node -> wake(node, space)),
+                new LockClient(env, space, this::send));
+    }
+
+    public void start() {
+        tables.client().start();
+        advisory.client().start();
+    }
+
+    public void stop() {
+        tables.client().stop();
+        advisory.client().stop();
+    }
+
+    /// The locks of a new session. Close them when it ends.
+    ///
+    /// @param processId unique in the cluster
+    /// @param timeoutMillis its `lock_timeout` at the time of the call; 0 for none
+    /// @param disconnect ends the session, from any thread and without waiting
+    public SessionLocks open(int processId, LongSupplier timeoutMillis, Runnable disconnect) {
+        SessionLocks locks = new SessionLocks(this, processId, timeoutMillis, disconnect);
+        sessions.put(processId, locks);
+        return locks;
+    }
+
+    /// The locks and transactions of all nodes that answer.
+    public LockListing list() {
+        List<LockListing.Lock> locks = new ArrayList<>();
+        List<LockListing.Running> transactions = new ArrayList<>();
+        for (NodeId node : meta.nodes()) {
+            CallResult<LockListing> result =
+                    node.equals(env.node())
+                            ? new CallResult.Answered<>(listHere())
+                            : env.network()
+                                    .call(
+                                            node,
+                                            LockWire.LIST,
+                                            new LockWire.ListLocks(),
+                                            CALL_NANOS);
+            Cancellation.check();
+            if (result instanceof CallResult.Answered<LockListing>(LockListing listing)) {
+                locks.addAll(listing.locks());
+                transactions.addAll(listing.transactions());
+            }
+        }
+        return new LockListing(locks, transactions);
+    }
+
+    /// The sessions that a session waits for, whatever the lock, in ascending order.
+    public List<Integer> blockingSessions(int processId) {
+        Set<Integer> blocking = new TreeSet<>();
+        blockersOf(processId, true).forEach(each -> blocking.add(LockWire.sessionOf(each)));
+        if (blocking.isEmpty()) {
+            List<LockListing.Running> transactions = list().transactions();
+            Set<Timestamp> awaited = new TreeSet<>();
+            transactions.stream()
+                    .filter(running -> running.session() == processId)
+                    .forEach(running -> awaited.addAll(running.waitsFor()));
+            transactions.stream()
+                    .filter(running -> awaited.contains(running.start()))
+                    .forEach(running -> blocking.add(running.session()));
+        }
+        return List.copyOf(blocking);
+    }
+
+    Env env() {
+        return env;
+    }
+
+    TimestampOracle oracle() {
+        return oracle;
+    }
+
+    WaitGraph waitGraph() {
+        return waitGraph;
+    }
+
+    LockClient client(LockSpace space) {
+        return (space == LockSpace.TABLES ? tables : advisory).client();
+    }
+
+    void closed(SessionLocks locks) {
+        sessions.remove(locks.processId(), locks);
+    }
+
+    /// Whom a session waits for at the host; empty if the host does not answer.
+    List<Blocker> blockersOf(int processId, boolean wholeQueue) {
+        LockWire.WhoBlocks question = new LockWire.WhoBlocks(processId, wholeQueue);
+        NodeId host = authority.leader();
+        if (host == null) {
+            return List.of();
+        }
+        if (host.equals(env.node())) {
+            return blockersHere(question);
+        }
+        long timeoutNanos = wholeQueue ? CALL_NANOS : BLOCKERS_NANOS;
+        return env.network().call(host, LockWire.BLOCKERS, question, timeoutNanos)
+                        instanceof CallResult.Answered<List<Blocker>>(List<Blocker> blockers)
+                ? blockers
+                : List.of();
+    }
+
+    private LockHost host(LockSpace space) {
+        return (space == LockSpace.TABLES ? tables : advisory).host();
+    }
+
+    private Reply send(LockSync sync) {
+        NodeId host = authority.leader();
+        if (host == null) {
+            return new Reply.NotHost();
+        }
+        if (host.equals(env.node())) {
+            return host(sync.space()).handle(host, sync);
+        }
+        return env.network().call(host, LockWire.SYNC, sync, CALL_NANOS)
+                        instanceof CallResult.Answered<Reply>(Reply reply)
+                ? reply
+                : new Reply.NotHost();
+    }
+
+    private void wake(NodeId node, LockSpace space) {
+        if (node.equals(env.node())) {
+            client(space).wake();
+        } else {
+            env.network().send(node, LockWire.WAKE, space);
+        }
+    }
+
+    private List<Blocker> blockersHere(LockWire.WhoBlocks question) {
+        List<Blocker> blockers = new ArrayList<>();
+        for (LockSpace space : LockSpace.values()) {
+            blockers.addAll(host(space).blockersOf(question.session(), question.wholeQueue()));
+        }
+        return List.copyOf(blockers);
+    }
+
+    private LockListing listHere() {
+        List<LockListing.Lock> locks = new ArrayList<>(tables.client().list());
+        locks.addAll(advisory.client().list());
+        Map<Integer, List<Timestamp>> rowWaits = new HashMap<>();
+        waitGraph.rowWaits().forEach(wait -> rowWaits.put(wait.waiter().session(), wait.holders()));
+        List<LockListing.Running> transactions = new ArrayList<>();
+        sessions.forEach((processId, session) -> {
+            Timestamp start = session.transactionStart();
+            List<Timestamp> awaited = rowWaits.getOrDefault(processId, List.of());
+            if (start != null || !awaited.isEmpty()) {
+                Timestamp shown = start == null ? Timestamp.ZERO : start;
+                transactions.add(new LockListing.Running(processId, shown, awaited));
+            }
+        });
+        return new LockListing(List.copyOf(locks), List.copyOf(transactions));
+    }
+
+    /// A transaction that a session runs beside its own, as schema changes do, is recognized by the thread.
+    private Waiter waiterOf(Timestamp transaction) {
+        for (SessionLocks session : sessions.values()) {
+            Timestamp own = session.transactionStart();
+            if (transaction.equals(own) || session.runsOnThisThread()) {
+                return new Waiter(
+                        session.processId(),
+                        own == null || own.equals(transaction)
+                                ? List.of(transaction)
+                                : List.of(own, transaction));
+            }
+        }
+        return Waiter.of(transaction);
+    }
+}

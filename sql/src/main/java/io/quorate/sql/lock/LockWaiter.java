@@ -1,0 +1,127 @@
+package io.quorate.sql.lock;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.lock.node.LocalClaim;
+import io.quorate.sql.lock.node.LockClient;
+import io.quorate.sql.lock.rpc.LockWire;
+import io.quorate.txn.api.WaitGraph.Blocker;
+import io.quorate.txn.api.WaitGraph.Verdict;
+import io.quorate.txn.api.WaitGraph.Waiter;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// One session's wait for the host's decisions. Between slices of waiting it checks the timeout and tells the deadlock
+/// detector who blocks it.
+final class LockWaiter implements AutoCloseable {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long FIRST_SLICE_NANOS = 25 * NANOS_PER_MILLI;
+    private static final long SLICE_NANOS_MAX = 250 * NANOS_PER_MILLI;
+    private static final long EDGE_MILLIS = 1_500;
+
+    /// A request that nobody blocks waits for the nodes' reports, which a short `lock_timeout` must not count.
+    private static final long UNBLOCKED_NANOS_MIN = 1_000 * NANOS_PER_MILLI;
+
+    private final ClusterLocks cluster;
+    private final Env env;
+    private final Waiter waiter;
+    private final long timeoutNanos;
+    private boolean isRegistered;
+
+    /// @param timeoutMillis for each lock; 0 for none
+    LockWaiter(ClusterLocks cluster, Waiter waiter, long timeoutMillis) {
+        this.cluster = cluster;
+        this.env = cluster.env();
+        this.waiter = waiter;
+        this.timeoutNanos = timeoutMillis * NANOS_PER_MILLI;
+    }
+
+    /// Throws LOCK_NOT_AVAILABLE, DEADLOCK_DETECTED, QUERY_CANCELED or CANNOT_CONNECT_NOW; the caller then withdraws
+    /// the request.
+    LocalClaim.Outcome await(LocalClaim request) {
+        LockClient client = cluster.client(request.tag().space());
+        long since = env.clock().nanos();
+        long sliceNanos = FIRST_SLICE_NANOS;
+        while (true) {
+            LocalClaim.Outcome outcome = request.outcome().peek();
+            if (outcome == null) {
+                client.poll(since);
+                long leftNanos = timeoutNanos - (env.clock().nanos() - since);
+                long waitNanos = leftNanos > 0 ? Math.min(sliceNanos, leftNanos) : sliceNanos;
+                outcome = request.outcome().await(env, waitNanos);
+            }
+            if (outcome != null) {
+                return outcome;
+            }
+            Cancellation.check();
+            List<Blocker> blockers = cluster.blockersOf(waiter.session(), false);
+            if (!request.outcome().isDone()) {
+                checkTimeout(request, blockers, env.clock().nanos() - since);
+                checkDeadlock(request, blockers, client);
+            }
+            sliceNanos = Math.min(SLICE_NANOS_MAX, 2 * sliceNanos);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (isRegistered) {
+            cluster.waitGraph().waitsNoMore(waiter);
+        }
+    }
+
+    private void checkTimeout(LocalClaim request, List<Blocker> blockers, long waitedNanos) {
+        if (timeoutNanos > 0
+                && waitedNanos >= timeoutNanos
+                && (!blockers.isEmpty() || waitedNanos >= UNBLOCKED_NANOS_MIN)) {
+            throw new QuorateException(
+                            ErrorCode.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
+                    .withDetail(
+                            blockedBy(
+                                    request, blockers.stream().map(LockWire::sessionOf).toList()));
+        }
+    }
+
+    private void checkDeadlock(LocalClaim request, List<Blocker> blockers, LockClient client) {
+        isRegistered = true;
+        switch (cluster.waitGraph().waits(waiter, blockers, EDGE_MILLIS)) {
+            case Verdict.KeepWaiting() -> {}
+            case Verdict.Overtake() -> client.overtake(request);
+            case Verdict.Deadlock(List<Waiter> cycle) -> {
+                env.metrics().counter("quorate_txn_deadlocks_total").increment();
+                throw new QuorateException(ErrorCode.DEADLOCK_DETECTED, "deadlock detected")
+                        .withDetail(describe(request, cycle));
+            }
+        }
+    }
+
+    /// The detail of an error for a request that was not granted.
+    static String blockedBy(LocalClaim request, List<Integer> sessions) {
+        String blockers =
+                sessions.stream().distinct().map(String::valueOf).collect(Collectors.joining(", "));
+        return "The request for %s on %s is blocked by %s."
+                .formatted(
+                        request.mode().label(),
+                        request.tag().describe(),
+                        sessions.isEmpty() ? "a node that does not answer" : "process " + blockers);
+    }
+
+    private static String describe(LocalClaim request, List<Waiter> cycle) {
+        StringBuilder detail = new StringBuilder();
+        for (int i = 0; i < cycle.size(); i++) {
+            @Nullable String lock =
+                    i == 0 ? request.mode().label() + " on " + request.tag().describe() : null;
+            detail.append(i == 0 ? "" : "\n")
+                    .append("Process ")
+                    .append(cycle.get(i).session())
+                    .append(lock == null ? " is" : " waits for " + lock + ";")
+                    .append(" blocked by process ")
+                    .append(cycle.get((i + 1) % cycle.size()).session())
+                    .append('.');
+        }
+        return detail.toString();
+    }
+}

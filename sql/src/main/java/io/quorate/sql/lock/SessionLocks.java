@@ -1,0 +1,440 @@
+package io.quorate.sql.lock;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.lock.model.Claim;
+import io.quorate.sql.lock.model.LockSpace;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.lock.node.LocalClaim;
+import io.quorate.sql.lock.node.LocalClaim.Outcome;
+import io.quorate.sql.lock.node.LockLease;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitGraph.Waiter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The table locks and advisory locks of one session. Used by the session's thread unless a method says otherwise.
+///
+/// A wait ends with LOCK_NOT_AVAILABLE after `lock_timeout`, with DEADLOCK_DETECTED or with QUERY_CANCELED. Taking a
+/// lock draws no timestamp for the transaction.
+public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
+    /// A commit with less of its lease left renews it first.
+    private static final long COMMIT_MARGIN_MILLIS = 500;
+
+    private final ClusterLocks cluster;
+    private final int processId;
+    private final LongSupplier timeoutMillis;
+    private final Runnable disconnect;
+    private final Map<Key, Hold> holds = new LinkedHashMap<>();
+
+    /// The holds of the transaction, in the order in which it took them.
+    private final List<Hold> ofTransaction = new ArrayList<>();
+
+    private final Fence tables = new Fence(LockSpace.TABLES);
+    private final Fence advisory = new Fence(LockSpace.ADVISORY);
+
+    /// A commit with an unknown outcome may still happen up to this timestamp; its locks stay until then.
+    private @Nullable Timestamp undecidedUntil;
+
+    /// The session locks that the running statement took, once for each time.
+    private final List<Hold> ofStatement = new ArrayList<>();
+
+    private volatile Timestamp commitLimit = Timestamp.ZERO;
+    private long waits;
+    private volatile @Nullable Transaction transaction;
+    private volatile @Nullable Thread thread;
+
+    public enum Scope {
+        /// Until the transaction ends, or rolls back to an earlier savepoint.
+        TRANSACTION,
+        /// Until it is unlocked as often as it was locked, or the session ends.
+        SESSION
+    }
+
+    private record Key(LockTag tag, TableLockMode mode) {}
+
+    private static final class Hold {
+        LocalClaim claim;
+        int sessionCount;
+        boolean isInTransaction;
+
+        Hold(LocalClaim claim) {
+            this.claim = claim;
+        }
+    }
+
+    /// The lease that the session's locks in one space depend on. A query reads a snapshot and is correct without its
+    /// lock, so [TableLockMode#READ] does not count.
+    private static final class Fence {
+        final LockSpace space;
+        @Nullable LockLease lease;
+        int holds;
+
+        Fence(LockSpace space) {
+            this.space = space;
+        }
+    }
+
+    SessionLocks(
+            ClusterLocks cluster, int processId, LongSupplier timeoutMillis, Runnable disconnect) {
+        this.cluster = cluster;
+        this.processId = processId;
+        this.timeoutMillis = timeoutMillis;
+        this.disconnect = disconnect;
+    }
+
+    // Locking.
+
+    public void lock(LockTag tag, TableLockMode mode, Scope scope) {
+        acquire(tag, mode, scope, Claim.State.WAITING);
+    }
+
+    /// Takes several locks; with one round trip if none of them is contended.
+    public void lockAll(List<LockTag> tags, TableLockMode mode, Scope scope) {
+        Deque<LockTag> missing = new ArrayDeque<>();
+        for (LockTag tag : new LinkedHashSet<>(tags)) {
+            Hold hold = holdOf(tag, mode);
+            if (hold == null) {
+                missing.add(tag);
+            } else {
+                extend(hold, scope);
+            }
+        }
+        // Those after the first refusal are given back and awaited one by one, in the caller's
+        // order.
+        Deque<LocalClaim> tries = new ArrayDeque<>();
+        try (LockWaiter waiter = newWaiter()) {
+            missing.forEach(tag -> tries.add(request(tag, mode, Claim.State.TRYING)));
+            while (!tries.isEmpty()
+                    && outcomeOf(tries.getFirst(), waiter) instanceof Outcome.Granted) {
+                extend(adopt(tries.removeFirst()), scope);
+                missing.removeFirst();
+            }
+        } finally {
+            release(List.copyOf(tries));
+        }
+        missing.forEach(tag -> lock(tag, mode, scope));
+    }
+
+    /// Takes a lock unless that means waiting for another session.
+    public boolean tryLock(LockTag tag, TableLockMode mode, Scope scope) {
+        return acquire(tag, mode, scope, Claim.State.TRYING);
+    }
+
+    /// Waits until the sessions that hold a conflicting lock now have released it. Blocks nobody.
+    public void awaitHolders(LockTag tag, TableLockMode mode) {
+        while (await(request(tag, mode, Claim.State.OBSERVING)) instanceof Outcome.Lost) {
+            requireHeld();
+        }
+    }
+
+    /// Undoes one lock of [Scope#SESSION]; false if there is none.
+    public boolean unlock(LockTag tag, TableLockMode mode) {
+        Hold hold = holds.get(new Key(tag, mode));
+        if (hold == null || hold.sessionCount == 0) {
+            return false;
+        }
+        hold.sessionCount--;
+        ofStatement.remove(hold);
+        releaseUnused(List.of(hold));
+        return true;
+    }
+
+    /// Undoes all advisory locks of [Scope#SESSION].
+    public void unlockAdvisory() {
+        unlockAll(hold -> hold.claim.tag().space() == LockSpace.ADVISORY);
+    }
+
+    /// How many requests went to the host. Only such a request can have waited for a schema change.
+    public long waits() {
+        return waits;
+    }
+
+    private boolean acquire(LockTag tag, TableLockMode mode, Scope scope, Claim.State state) {
+        Hold hold = holdOf(tag, mode);
+        while (hold == null) {
+            LocalClaim claim = request(tag, mode, state);
+            switch (claim.isLocal() ? new Outcome.Granted() : await(claim)) {
+                case Outcome.Granted() -> hold = adopt(claim);
+                case Outcome.Refused _ -> {
+                    return false;
+                }
+                case Outcome.Lost() -> requireHeld();
+            }
+        }
+        extend(hold, scope);
+        return true;
+    }
+
+    private @Nullable Hold holdOf(LockTag tag, TableLockMode mode) {
+        Hold hold = holds.get(new Key(tag, mode));
+        if (hold == null || !hold.claim.lease().isLost()) {
+            return hold;
+        }
+        requireHeld();
+        return null;
+    }
+
+    private LocalClaim request(LockTag tag, TableLockMode mode, Claim.State state) {
+        LocalClaim claim = cluster.client(tag.space()).request(this, tag, mode, state);
+        waits += claim.isLocal() ? 0 : 1;
+        return claim;
+    }
+
+    private Outcome await(LocalClaim request) {
+        boolean isDecided = false;
+        try (LockWaiter waiter = newWaiter()) {
+            Outcome outcome = waiter.await(request);
+            isDecided = true;
+            return outcome;
+        } finally {
+            if (!isDecided) {
+                release(List.of(request));
+            }
+        }
+    }
+
+    private static Outcome outcomeOf(LocalClaim claim, LockWaiter waiter) {
+        return claim.isLocal() ? new Outcome.Granted() : waiter.await(claim);
+    }
+
+    private LockWaiter newWaiter() {
+        Timestamp start = transactionStart();
+        Waiter waiter = new Waiter(processId, start == null ? List.of() : List.of(start));
+        return new LockWaiter(cluster, waiter, timeoutMillis.getAsLong());
+    }
+
+    /// Records a granted claim.
+    private Hold adopt(LocalClaim claim) {
+        Hold hold = holds.computeIfAbsent(new Key(claim.tag(), claim.mode()), _ -> new Hold(claim));
+        hold.claim = claim;
+        if (claim.mode() != TableLockMode.READ) {
+            Fence fence = fenceOf(claim);
+            // An older lease is a lost one, and has to stay visible.
+            if (fence.holds++ == 0) {
+                fence.lease = claim.lease();
+            }
+        }
+        return hold;
+    }
+
+    private void extend(Hold hold, Scope scope) {
+        if (scope == Scope.SESSION) {
+            hold.sessionCount++;
+            ofStatement.add(hold);
+        } else if (!hold.isInTransaction) {
+            hold.isInTransaction = true;
+            ofTransaction.add(hold);
+        }
+    }
+
+    // Losing locks.
+
+    /// Throws unless the session certainly still has its locks. Asks the host only if the lease is in doubt.
+    public void requireHeld() {
+        LockLease lease = advisory.lease;
+        if (lease != null && !lease.isTrusted(cluster.env().clock().bootNanos())) {
+            disconnect.run();
+            throw new QuorateException(
+                            ErrorCode.ADMIN_SHUTDOWN,
+                            "terminating connection because its advisory locks were lost")
+                    .withDetail("This node could not renew its lock lease in time.");
+        }
+        LockLease held = tables.lease;
+        if (held != null && !held.isTrusted(cluster.env().clock().bootNanos())) {
+            renewUntil(tables, held, it -> it.isTrusted(cluster.env().clock().bootNanos()));
+        }
+    }
+
+    /// Runs a commit within the leases of the session's locks. If its outcome is unknown, no lock is released while it
+    /// can still happen.
+    ///
+    /// @param commit given the last timestamp at which it may commit; that throws if a lock is lost
+    public void commit(Consumer<Supplier<Timestamp>> commit) {
+        commitLimit = Timestamp.ZERO;
+        try {
+            commit.accept(this::extendCommitLimit);
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
+                    && !commitLimit.equals(Timestamp.MAX)) {
+                undecidedUntil = commitLimit;
+            }
+            throw error;
+        }
+    }
+
+    /// A commit asks again only when the last answer was too early, so each answer is later than the one before.
+    private Timestamp extendCommitLimit() {
+        requireHeld();
+        long neededMillis =
+                Math.max(
+                        cluster.oracle().lastSeen().millis() + COMMIT_MARGIN_MILLIS,
+                        commitLimit.millis() + 1);
+        commitLimit = Timestamp.min(limitOf(tables, neededMillis), limitOf(advisory, neededMillis));
+        return commitLimit;
+    }
+
+    private Timestamp limitOf(Fence fence, long neededMillis) {
+        LockLease lease = fence.lease;
+        if (lease == null) {
+            return Timestamp.MAX;
+        }
+        if (lease.until().millis() < neededMillis) {
+            renewUntil(fence, lease, it -> it.until().millis() >= neededMillis);
+        }
+        return lease.until();
+    }
+
+    private void renewUntil(Fence fence, LockLease lease, Predicate<LockLease> condition) {
+        cluster.client(fence.space).renewUntil(() -> lease.isLost() || condition.test(lease));
+        if (lease.isLost()) {
+            throw new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE, "the transaction has lost its locks")
+                    .withDetail("This node could not renew its lock lease in time.")
+                    .withHint("Run the transaction again.");
+        }
+    }
+
+    @Override
+    public void advisoryLocksLost() {
+        disconnect.run();
+    }
+
+    // Releasing.
+
+    /// Marks the transaction's locks so far, for [#rollbackTo].
+    public int mark() {
+        return ofTransaction.size();
+    }
+
+    /// Releases the transaction's locks taken since the mark.
+    public void rollbackTo(int mark) {
+        if (mark < ofTransaction.size()) {
+            List<Hold> later = ofTransaction.subList(mark, ofTransaction.size());
+            List<Hold> ended = List.copyOf(later);
+            later.clear();
+            ended.forEach(hold -> hold.isInTransaction = false);
+            releaseUnused(ended);
+        }
+    }
+
+    public void beginStatement() {
+        ofStatement.clear();
+    }
+
+    /// The statement runs again, and will take its session locks again.
+    public void restartStatement() {
+        ofStatement.forEach(hold -> hold.sessionCount--);
+        List<Hold> taken = ofStatement.stream().distinct().toList();
+        ofStatement.clear();
+        releaseUnused(taken);
+    }
+
+    public void endTransaction() {
+        ofStatement.clear();
+        transaction = null;
+        rollbackTo(0);
+    }
+
+    /// Releases all locks.
+    @Override
+    public void close() {
+        try {
+            endTransaction();
+            unlockAll(_ -> true);
+        } finally {
+            cluster.closed(this);
+        }
+    }
+
+    private void unlockAll(Predicate<Hold> which) {
+        List<Hold> chosen = holds.values().stream().filter(which).toList();
+        chosen.forEach(hold -> hold.sessionCount = 0);
+        ofStatement.removeIf(which);
+        releaseUnused(chosen);
+    }
+
+    private void releaseUnused(List<Hold> candidates) {
+        List<LocalClaim> gone = new ArrayList<>(candidates.size());
+        for (Hold hold : candidates) {
+            if (hold.sessionCount == 0 && !hold.isInTransaction) {
+                LocalClaim claim = hold.claim;
+                holds.remove(new Key(claim.tag(), claim.mode()));
+                gone.add(claim);
+                Fence fence = fenceOf(claim);
+                if (claim.mode() != TableLockMode.READ && --fence.holds == 0) {
+                    fence.lease = null;
+                }
+            }
+        }
+        release(gone);
+    }
+
+    private void release(List<LocalClaim> claims) {
+        Timestamp undecided = undecidedUntil;
+        if (undecided != null && cluster.oracle().lastSeen().isAfter(undecided)) {
+            undecidedUntil = null;
+            undecided = null;
+        }
+        for (LockSpace space : LockSpace.values()) {
+            List<LocalClaim> inSpace = new ArrayList<>(claims);
+            inSpace.removeIf(claim -> claim.tag().space() != space);
+            if (inSpace.isEmpty()) {
+                continue;
+            }
+            if (undecided == null) {
+                cluster.client(space).release(inSpace);
+            } else {
+                cluster.client(space).releaseAfter(inSpace, undecided);
+            }
+        }
+    }
+
+    private Fence fenceOf(LocalClaim claim) {
+        return claim.tag().space() == LockSpace.TABLES ? tables : advisory;
+    }
+
+    // For the deadlock detector and pg_locks.
+
+    /// The transaction whose row locks count as the session's from now on.
+    public void runs(Transaction current) {
+        transaction = current;
+    }
+
+    /// Does work during which the row lock waits of this thread count as the session's.
+    public <T> T attend(Supplier<T> work) {
+        thread = Thread.currentThread();
+        try {
+            return work.get();
+        } finally {
+            thread = null;
+        }
+    }
+
+    @Override
+    public int processId() {
+        return processId;
+    }
+
+    /// From any thread.
+    @Nullable Timestamp transactionStart() {
+        Transaction current = transaction;
+        return current == null ? null : current.startedAt();
+    }
+
+    boolean runsOnThisThread() {
+        return Thread.currentThread().equals(thread);
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.sql.lock.host;
+
+import io.quorate.common.env.Clock;
+import io.quorate.common.env.NodeId;
+import io.quorate.sql.lock.model.LockSpace;
+import io.quorate.sql.lock.rpc.LockSync;
+import io.quorate.sql.lock.rpc.LockSync.Reply;
+import io.quorate.tso.api.LockAuthority;
+import io.quorate.tso.api.LockAuthority.Lease;
+import io.quorate.tso.api.LockAuthority.Reading;
+import io.quorate.txn.api.WaitGraph.Blocker;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Drives the [LockTable] of one space while this node leads the oracle. Every report first confirms the leadership.
+/// No mutex is held during replication.
+public final class LockHost {
+    private final LockSpace space;
+    private final Clock clock;
+    private final LockAuthority authority;
+    private final Consumer<NodeId> wake;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /// Of the last term in which this node led. Guarded by `lock`.
+    private @Nullable LockTable table;
+
+    /// @param wake tells a node to report soon
+    public LockHost(LockSpace space, Clock clock, LockAuthority authority, Consumer<NodeId> wake) {
+        this.space = space;
+        this.clock = clock;
+        this.authority = authority;
+        this.wake = wake;
+    }
+
+    public Reply handle(NodeId from, LockSync sync) {
+        Reading reading = authority.now();
+        LockTable current = reading == null ? null : tableOf(reading);
+        if (reading == null || current == null) {
+            return new Reply.NotHost();
+        }
+        if (sync.lease() == LockSync.NO_LEASE) {
+            Lease lease = new Lease(reading.time().value(), from, space.code());
+            return authority.change(reading.term(), List.of(lease), List.of()) == null
+                    ? new Reply.NotHost()
+                    : update(current, locks -> locks.join(lease, now(reading)));
+        }
+        List<Long> ending = update(current, locks -> locks.endLeases(sync, now(reading)));
+        boolean areRemoved =
+                !ending.isEmpty() && authority.change(reading.term(), List.of(), ending) != null;
+        return update(
+                current,
+                locks -> {
+                    if (areRemoved) {
+                        locks.removed(ending);
+                    }
+                    return locks.report(sync, now(reading));
+                });
+    }
+
+    /// As [LockTable#blockersOf].
+    public List<Blocker> blockersOf(int session, boolean wholeQueue) {
+        lock.lock();
+        try {
+            return table == null ? List.of() : table.blockersOf(session, wholeQueue);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private LockTable.Now now(Reading reading) {
+        return new LockTable.Now(reading.time(), clock.nanos());
+    }
+
+    /// Null if the leases cannot be read, or the term is over.
+    private @Nullable LockTable tableOf(Reading reading) {
+        LockTable known = install(reading, null);
+        if (known != null) {
+            return known;
+        }
+        List<Lease> inherited = authority.change(reading.term(), List.of(), List.of());
+        return inherited == null ? null : install(reading, inherited);
+    }
+
+    private @Nullable LockTable install(Reading reading, @Nullable List<Lease> inherited) {
+        lock.lock();
+        try {
+            if (inherited != null && (table == null || table.term() < reading.term())) {
+                table = new LockTable(space, reading.term(), inherited, now(reading));
+            }
+            return table != null && table.term() == reading.term() ? table : null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <T> T update(LockTable locks, Function<LockTable, T> change) {
+        T result;
+        List<NodeId> nodes;
+        lock.lock();
+        try {
+            result = change.apply(locks);
+            nodes = locks.takeNodesToWake();
+        } finally {
+            lock.unlock();
+        }
+        nodes.forEach(wake);
+        return result;
+    }
+}

@@ -1,0 +1,20 @@
+package io.quorate.sql.lock.model;
+
+/// One session's hold on a lock, or its request for it, as its node reports it.
+///
+/// @param id unique within the node's lease
+/// @param session its process id
+public record Claim(long id, int session, TableLockMode mode, State state) {
+    /// The ordinals are sent between nodes.
+    public enum State {
+        HELD,
+        /// Waits for conflicting holders, and behind conflicting requests.
+        WAITING,
+        /// Waits for conflicting holders only: its place in the queue closed a cycle.
+        OVERTAKING,
+        /// To be refused instead of waiting for anybody.
+        TRYING,
+        /// Waits until the present conflicting holders are gone, blocks nobody and never holds the lock.
+        OBSERVING
+    }
+}

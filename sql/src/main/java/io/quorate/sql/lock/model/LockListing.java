@@ -1,0 +1,22 @@
+package io.quorate.sql.lock.model;
+
+import io.quorate.tso.api.Timestamp;
+import java.util.List;
+
+/// Who holds and awaits which locks, on one node or in the cluster.
+public record LockListing(List<Lock> locks, List<Running> transactions) {
+    /// @param isLocal whether the node granted it without the host
+    /// @param waitingSinceMillis by the node's wall clock; 0 if granted
+    public record Lock(
+            LockTag tag,
+            TableLockMode mode,
+            int session,
+            boolean isGranted,
+            boolean isLocal,
+            long waitingSinceMillis) {}
+
+    /// A session's transaction. Row locks are in the regions and show only when somebody waits for them.
+    ///
+    /// @param waitsFor the transactions whose row lock it awaits
+    public record Running(int session, Timestamp start, List<Timestamp> waitsFor) {}
+}

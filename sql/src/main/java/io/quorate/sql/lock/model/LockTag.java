@@ -1,0 +1,52 @@
+package io.quorate.sql.lock.model;
+
+/// What is locked.
+public sealed interface LockTag {
+    /// A table or view.
+    static LockTag relation(long oid) {
+        return new Relation(oid);
+    }
+
+    /// Anything in the catalog that schema changes contend for.
+    static LockTag object(String name) {
+        return new CatalogObject(name);
+    }
+
+    default LockSpace space() {
+        return this instanceof Advisory ? LockSpace.ADVISORY : LockSpace.TABLES;
+    }
+
+    /// For error messages.
+    default String describe() {
+        return switch (this) {
+            case Relation(long oid) -> "relation " + oid;
+            case CatalogObject(String name) -> "catalog object " + name;
+            case Advisory advisory ->
+                    "advisory lock [%d,%d,%d,%d]"
+                            .formatted(
+                                    advisory.database(),
+                                    advisory.high(),
+                                    advisory.low(),
+                                    advisory.keyCount());
+        };
+    }
+
+    record Relation(long oid) implements LockTag {}
+
+    record CatalogObject(String name) implements LockTag {}
+
+    /// @param isPair whether the key was given as two integers, which names another lock than the same 64 bits
+    record Advisory(long database, long key, boolean isPair) implements LockTag {
+        public long high() {
+            return key >>> Integer.SIZE;
+        }
+
+        public long low() {
+            return key & 0xffff_ffffL;
+        }
+
+        public int keyCount() {
+            return isPair ? 2 : 1;
+        }
+    }
+}

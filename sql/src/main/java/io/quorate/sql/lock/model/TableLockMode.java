@@ -1,0 +1,59 @@
+package io.quorate.sql.lock.model;
+
+/// PostgreSQL's lock modes, and two of our own that let queries run during a schema change. Advisory locks use
+/// [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
+public enum TableLockMode {
+    /// What a query takes: as [#ACCESS_SHARE], but compatible with [#ALTER].
+    READ("AccessShareLock", "........X."),
+    ACCESS_SHARE("AccessShareLock", "........XX"),
+    ROW_SHARE("RowShareLock", ".......XXX"),
+    ROW_EXCLUSIVE("RowExclusiveLock", ".....XXXXX"),
+    SHARE_UPDATE_EXCLUSIVE("ShareUpdateExclusiveLock", "....XXXXXX"),
+    SHARE("ShareLock", "...XX.XXXX"),
+    SHARE_ROW_EXCLUSIVE("ShareRowExclusiveLock", "...XXXXXXX"),
+    EXCLUSIVE("ExclusiveLock", "..XXXXXXXX"),
+    ACCESS_EXCLUSIVE("AccessExclusiveLock", "XXXXXXXXXX"),
+    /// What a schema change takes: as [#ACCESS_EXCLUSIVE], but compatible with [#READ].
+    ALTER("AccessExclusiveLock", ".XXXXXXXXX");
+
+    /// The bits of the modes that [#isWeak].
+    public static final int WEAK = 0b1111;
+
+    private final String label;
+    private final int conflicts;
+
+    /// @param row of the conflict table, with a column for each mode
+    TableLockMode(String label, String row) {
+        this.label = label;
+        int bits = 0;
+        for (int i = 0; i < row.length(); i++) {
+            bits |= row.charAt(i) == 'X' ? 1 << i : 0;
+        }
+        this.conflicts = bits;
+    }
+
+    /// Its name in `pg_locks`.
+    public String label() {
+        return label;
+    }
+
+    /// This mode in a set of modes.
+    @SuppressWarnings("EnumOrdinal")
+    public int bit() {
+        return 1 << ordinal();
+    }
+
+    /// The set of modes that it conflicts with.
+    public int conflicts() {
+        return conflicts;
+    }
+
+    public boolean conflictsWith(TableLockMode other) {
+        return (conflicts & other.bit()) != 0;
+    }
+
+    /// Whether it is one of the modes of ordinary statements, no two of which conflict.
+    public boolean isWeak() {
+        return (WEAK & bit()) != 0;
+    }
+}

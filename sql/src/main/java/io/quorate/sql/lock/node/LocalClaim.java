@@ -1,0 +1,84 @@
+package io.quorate.sql.lock.node;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Promise;
+import io.quorate.sql.lock.model.Claim;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A session's hold on a lock, or its request for it. The mutable fields are guarded by the mutex of [NodeClaims].
+public final class LocalClaim {
+    final long id;
+    final Owner owner;
+    Claim.State state;
+
+    /// Whether the host has to know of it.
+    boolean isShared;
+
+    long requestedMillis;
+
+    private final LockTag tag;
+    private final TableLockMode mode;
+    private final LockLease lease;
+    private final @Nullable Promise<Outcome> outcome;
+
+    /// The session that a claim belongs to.
+    public interface Owner {
+        int processId();
+
+        /// Its advisory locks are about to be granted to others. From any thread, perhaps several times.
+        void advisoryLocksLost();
+    }
+
+    public sealed interface Outcome {
+        record Granted() implements Outcome {}
+
+        record Refused(List<Integer> blockers) implements Outcome {}
+
+        /// The lease ended first.
+        record Lost() implements Outcome {}
+    }
+
+    LocalClaim(
+            long id,
+            Owner owner,
+            LockTag tag,
+            TableLockMode mode,
+            Claim.State state,
+            LockLease lease) {
+        this.id = id;
+        this.owner = owner;
+        this.tag = tag;
+        this.mode = mode;
+        this.state = state;
+        this.lease = lease;
+        this.outcome = state == Claim.State.HELD ? null : new Promise<>();
+    }
+
+    public LockTag tag() {
+        return tag;
+    }
+
+    public TableLockMode mode() {
+        return mode;
+    }
+
+    public LockLease lease() {
+        return lease;
+    }
+
+    /// Whether the node granted it by itself.
+    public boolean isLocal() {
+        return outcome == null;
+    }
+
+    public Promise<Outcome> outcome() {
+        return Check.present(outcome, "only a request to the host has an outcome");
+    }
+
+    Claim reported() {
+        return new Claim(id, owner.processId(), mode, state);
+    }
+}

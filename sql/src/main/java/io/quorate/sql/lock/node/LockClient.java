@@ -1,0 +1,253 @@
+package io.quorate.sql.lock.node;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Mailbox;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.lock.model.Claim;
+import io.quorate.sql.lock.model.LockListing;
+import io.quorate.sql.lock.model.LockSpace;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.lock.rpc.LockSync;
+import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/// Keeps the host informed of a node's claims in one space, and the node's lease alive. One report is in flight at a
+/// time; the session that needs one sends it on its own thread, and others share it.
+public final class LockClient {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long RENEW_NANOS = 500 * NANOS_PER_MILLI;
+    private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
+    private static final long WATCH_NANOS = 250 * NANOS_PER_MILLI;
+
+    /// As long as a statement waits for the oracle.
+    private static final long PATIENCE_NANOS = 10_000 * NANOS_PER_MILLI;
+
+    /// How long a cancelled statement waits for its release to reach the host.
+    private static final long HURRIED_NANOS = 10 * NANOS_PER_MILLI;
+
+    /// An unused advisory lease is given up, so that the node's death delays nobody.
+    private static final long IDLE_NANOS = 10_000 * NANOS_PER_MILLI;
+
+    private final Env env;
+    private final LockSpace space;
+    private final Function<LockSync, LockSync.Reply> host;
+    private final NodeClaims claims;
+    private final LongAdder requests;
+    private final Mailbox<Boolean> wakeups = new Mailbox<>();
+
+    /// The last report, and whether the host answered it.
+    private final AtomicReference<Promise<Boolean>> round =
+            new AtomicReference<>(Promise.completed(true));
+
+    private volatile long answeredNanos;
+    private volatile boolean stopped;
+
+    /// @param host sends a report; no answer counts as [LockSync.Reply.NotHost]
+    public LockClient(Env env, LockSpace space, Function<LockSync, LockSync.Reply> host) {
+        this.env = env;
+        this.space = space;
+        this.host = host;
+        this.claims = new NodeClaims(space, env.clock());
+        this.requests = env.metrics().counter("quorate_sql_lock_requests_total");
+    }
+
+    public void start() {
+        env.tasks().start("lock-lease", this::keepLease);
+        if (space == LockSpace.ADVISORY) {
+            // Apart from the renewals, which may hang.
+            env.tasks().start("lock-lease-watch", this::watchLease);
+        }
+    }
+
+    /// Gives the lease up if no session holds a lock, so that nobody waits for its end.
+    public void stop() {
+        stopped = true;
+        wake();
+        leave();
+    }
+
+    /// The host has news.
+    public void wake() {
+        wakeups.post(true);
+    }
+
+    /// A granted lock, or a request that goes out with the next report.
+    public LocalClaim request(
+            LocalClaim.Owner owner, LockTag tag, TableLockMode mode, Claim.State state) {
+        LocalClaim claim = claims.add(owner, tag, mode, state);
+        if (claim == null) {
+            long since = env.clock().nanos();
+            for (int attempt = 0; claim == null; attempt++) {
+                retry(since, attempt);
+                claim = claims.add(owner, tag, mode, state);
+            }
+        }
+        if (!claim.isLocal()) {
+            requests.increment();
+        }
+        return claim;
+    }
+
+    /// Renews the lease until the condition holds. Throws CANNOT_CONNECT_NOW if that takes too long.
+    public void renewUntil(BooleanSupplier condition) {
+        long since = env.clock().nanos();
+        for (int attempt = 0; !condition.getAsBoolean(); attempt++) {
+            retry(since, attempt);
+        }
+    }
+
+    /// Sends the requests of a session that waits. Throws CANNOT_CONNECT_NOW if the host has not
+    /// answered for too long.
+    public void poll(long waitingSinceNanos) {
+        flush();
+        Cancellation.check();
+        long now = env.clock().nanos();
+        if (Math.min(now - waitingSinceNanos, now - answeredNanos) > PATIENCE_NANOS) {
+            throw unreachable();
+        }
+    }
+
+    /// Releases or withdraws claims. If the host knows them it is told before this returns, so that the next request
+    /// on any node finds them gone. If it does not answer, it is told later.
+    public void release(List<LocalClaim> gone) {
+        if (!claims.remove(gone)) {
+            return;
+        }
+        if (!Cancellation.isWanted() && flush()) {
+            return;
+        }
+        long change = claims.changes();
+        wake();
+        Cancellation.ignore(() -> {
+            long deadline = env.clock().nanos() + HURRIED_NANOS;
+            while (!claims.isReported(change) && env.clock().nanos() - deadline < 0) {
+                Cancellation.sleep(env, NANOS_PER_MILLI);
+            }
+        });
+    }
+
+    /// Releases claims once the oracle has passed a timestamp.
+    public void releaseAfter(List<LocalClaim> gone, Timestamp last) {
+        claims.removeAfter(gone, last);
+    }
+
+    /// Lets a request pass those ahead of it.
+    public void overtake(LocalClaim claim) {
+        claims.overtake(claim);
+        flush();
+    }
+
+    public List<LockListing.Lock> list() {
+        return claims.list();
+    }
+
+    private void retry(long sinceNanos, int attempt) {
+        Cancellation.check();
+        if (env.clock().nanos() - sinceNanos > PATIENCE_NANOS) {
+            throw unreachable();
+        }
+        // Being revoked, joining and reporting follow each other without a pause.
+        if (attempt > 2) {
+            Cancellation.sleep(env, RETRY_NANOS);
+        }
+        report(true);
+    }
+
+    /// Reports until the host has all changes so far, including the acknowledgements that it asks for on the way.
+    private boolean flush() {
+        for (int pass = 0; pass < 2; pass++) {
+            long change = claims.changes();
+            while (!claims.isReported(change)) {
+                if (!report(false)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /// Sends a report or waits for the one in flight. False if the host did not answer.
+    private boolean report(boolean isAwaited) {
+        Promise<Boolean> running = lastRound();
+        Promise<Boolean> mine = new Promise<>();
+        if (!running.isDone() || !round.compareAndSet(running, mine)) {
+            return Boolean.TRUE.equals(lastRound().awaitUnlessCancelled());
+        }
+        boolean isAnswered = false;
+        try {
+            NodeClaims.Report report = claims.begin(isAwaited);
+            LockSync.Reply reply = new LockSync.Reply.NotHost();
+            try {
+                reply = host.apply(report.sync());
+            } finally {
+                isAnswered = claims.finish(report, reply);
+            }
+        } finally {
+            if (isAnswered) {
+                answeredNanos = env.clock().nanos();
+            }
+            mine.complete(isAnswered);
+        }
+        if (isAnswered && !claims.isReported(claims.changes())) {
+            wake();
+        }
+        return isAnswered;
+    }
+
+    private Promise<Boolean> lastRound() {
+        return Check.present(round.get(), "there is always a last report");
+    }
+
+    private void keepLease() {
+        List<Boolean> woken = new ArrayList<>();
+        while (!stopped) {
+            woken.clear();
+            env.tasks().attempt("lock-lease", this::renew);
+            boolean isAnswered = !Boolean.FALSE.equals(lastRound().peek());
+            wakeups.drain(env, woken, Integer.MAX_VALUE, isAnswered ? RENEW_NANOS : RETRY_NANOS);
+        }
+    }
+
+    private void renew() {
+        if (space == LockSpace.ADVISORY && (!claims.hasLease() || claims.isIdleFor(IDLE_NANOS))) {
+            leave();
+            return;
+        }
+        // The report in flight may have left the host before the news that woke this loop.
+        lastRound().await();
+        if (!stopped) {
+            report(false);
+        }
+    }
+
+    private void leave() {
+        LockSync leaving = claims.leave();
+        if (leaving != null) {
+            var _ = host.apply(leaving);
+        }
+    }
+
+    private void watchLease() {
+        while (!stopped) {
+            claims.expireAdvisoryLease();
+            env.tasks().sleepNanos(WATCH_NANOS);
+        }
+    }
+
+    private QuorateException unreachable() {
+        return new QuorateException(
+                        ErrorCode.CANNOT_CONNECT_NOW,
+                        "the lock service cannot be reached from node " + env.node())
+                .withHint("A majority of the nodes must be up and connected.");
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorate.sql.lock.node;
+
+import io.quorate.tso.api.Timestamp;
+
+/// A node's lease in one space. Written under the mutex of [NodeClaims], read by any thread.
+public final class LockLease {
+    final long id;
+    volatile Timestamp until = Timestamp.ZERO;
+
+    /// By [io.quorate.common.env.Clock#bootNanos].
+    volatile long trustedUntilNanos;
+
+    volatile boolean isLost;
+
+    LockLease(long id) {
+        this.id = id;
+    }
+
+    /// The last timestamp at which a holder of its locks may commit.
+    public Timestamp until() {
+        return until;
+    }
+
+    /// Whether its locks may have been granted to others.
+    public boolean isLost() {
+        return isLost;
+    }
+
+    /// Whether the host cannot have revoked it yet.
+    public boolean isTrusted(long bootNanos) {
+        return !isLost && bootNanos - trustedUntilNanos < 0;
+    }
+}

@@ -1,0 +1,387 @@
+package io.quorate.sql.lock.node;
+
+import io.quorate.common.env.Clock;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.lock.model.Claim;
+import io.quorate.sql.lock.model.LockListing;
+import io.quorate.sql.lock.model.LockSpace;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.lock.node.LocalClaim.Outcome;
+import io.quorate.sql.lock.rpc.LockSync;
+import io.quorate.sql.lock.rpc.LockSync.Decision;
+import io.quorate.sql.lock.rpc.LockSync.Intent;
+import io.quorate.sql.lock.rpc.LockSync.Marks;
+import io.quorate.sql.lock.rpc.LockSync.Reply;
+import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The claims of a node's sessions in one space, and what the host knows of them. For any thread; never blocks.
+final class NodeClaims {
+    /// Bounds the host's memory and the size of a report.
+    private static final int REQUESTS_MAX = 100_000;
+
+    private final LockSpace space;
+    private final Clock clock;
+
+    /// Guards all fields below.
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Map<LockTag, Map<Long, LocalClaim>> claims = new LinkedHashMap<>();
+    private final Map<LockTag, Integer> marks = new HashMap<>();
+
+    /// The tags to include in the next report.
+    private final Set<LockTag> dirty = new LinkedHashSet<>();
+
+    /// Locks of commits with an unknown outcome, and the timestamps after which those cannot happen.
+    private final Map<LocalClaim, Timestamp> lingering = new LinkedHashMap<>();
+
+    private @Nullable LockLease lease;
+
+    /// Whether the marks cover every lock granted under other leases.
+    private boolean hasMarks;
+
+    private long term;
+    private long sequence;
+    private long marksSeen;
+    private long nextId;
+    private int requests;
+    private int undecided;
+    private long usedNanos;
+
+    /// Counts what the host has to hear soon; `reported` is how much of it the host has acknowledged.
+    private long changes;
+
+    private long reported;
+
+    /// A report in flight.
+    record Report(LockSync sync, long changes, long sentNanos) {}
+
+    NodeClaims(LockSpace space, Clock clock) {
+        this.space = space;
+        this.clock = clock;
+    }
+
+    /// Grants a weak lock on an unmarked table, and queues any other request for the host. Null without a lease that
+    /// can be relied on.
+    @Nullable LocalClaim add(
+            LocalClaim.Owner owner, LockTag tag, TableLockMode mode, Claim.State wanted) {
+        lock.lock();
+        try {
+            long nowNanos = clock.bootNanos();
+            LockLease current = lease;
+            usedNanos = nowNanos;
+            if (current == null || !hasMarks || !current.isTrusted(nowNanos)) {
+                return null;
+            }
+            boolean isLocal =
+                    mode.isWeak()
+                            && tag instanceof LockTag.Relation
+                            && wanted != Claim.State.OBSERVING
+                            && !isMarked(tag, mode);
+            if (!isLocal && requests >= REQUESTS_MAX) {
+                throw new QuorateException(ErrorCode.OUT_OF_MEMORY, "out of memory for locks")
+                        .withDetail("The sessions of a node may hold " + REQUESTS_MAX + " locks.");
+            }
+            Claim.State state = isLocal ? Claim.State.HELD : wanted;
+            LocalClaim claim = new LocalClaim(++nextId, owner, tag, mode, state, current);
+            claims.computeIfAbsent(tag, _ -> new LinkedHashMap<>()).put(claim.id, claim);
+            if (!isLocal) {
+                claim.isShared = true;
+                claim.requestedMillis = clock.wallMillis();
+                requests++;
+                undecided++;
+                changed(tag);
+            }
+            return claim;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Releases or withdraws claims. True if the host has to hear of it.
+    boolean remove(List<LocalClaim> gone) {
+        lock.lock();
+        try {
+            long before = changes;
+            gone.forEach(this::drop);
+            return changes != before;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Releases claims once the oracle has passed a timestamp.
+    void removeAfter(List<LocalClaim> gone, Timestamp last) {
+        run(() -> gone.forEach(claim -> lingering.put(claim, last)));
+    }
+
+    void overtake(LocalClaim claim) {
+        run(() -> {
+            if (claim.state == Claim.State.WAITING) {
+                claim.state = Claim.State.OVERTAKING;
+                changed(claim.tag());
+            }
+        });
+    }
+
+    /// A number for [#isReported] that stands for all changes so far.
+    long changes() {
+        return get(() -> changes);
+    }
+
+    boolean isReported(long change) {
+        return get(() -> reported >= change);
+    }
+
+    boolean hasLease() {
+        return get(() -> lease != null);
+    }
+
+    boolean isIdleFor(long nanos) {
+        return get(() -> claims.isEmpty() && clock.bootNanos() - usedNanos >= nanos);
+    }
+
+    List<LockListing.Lock> list() {
+        return get(() ->
+                claims.values().stream()
+                        .flatMap(each -> each.values().stream())
+                        .map(NodeClaims::listed)
+                        .toList());
+    }
+
+    private static LockListing.Lock listed(LocalClaim claim) {
+        boolean isHeld = claim.state == Claim.State.HELD;
+        return new LockListing.Lock(
+                claim.tag(),
+                claim.mode(),
+                claim.owner.processId(),
+                isHeld,
+                !claim.isShared,
+                isHeld ? 0 : claim.requestedMillis);
+    }
+
+    /// Begins the next report. [#finish] must follow before another begins.
+    Report begin(boolean isAwaited) {
+        return get(() -> {
+            LockLease current = lease;
+            Map<LockTag, List<Claim>> changed = new LinkedHashMap<>();
+            dirty.forEach(tag -> changed.put(tag, share(tag)));
+            dirty.clear();
+            LockSync sync =
+                    new LockSync(
+                            space,
+                            current == null ? LockSync.NO_LEASE : current.id,
+                            term,
+                            ++sequence,
+                            marksSeen,
+                            isAwaited || undecided > 0 ? Intent.PROCEED : Intent.RENEW,
+                            Collections.unmodifiableMap(changed));
+            return new Report(sync, changes, clock.bootNanos());
+        });
+    }
+
+    /// Gives the lease up, and returns what tells the host. Null if it has none, or has claims.
+    @Nullable LockSync leave() {
+        lock.lock();
+        try {
+            LockLease current = lease;
+            if (current == null || !claims.isEmpty()) {
+                return null;
+            }
+            loseLease();
+            return new LockSync(space, current.id, term, ++sequence, 0, Intent.LEAVE, Map.of());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// The claims on a tag that the host has to know.
+    private List<Claim> share(LockTag tag) {
+        List<Claim> shared = new ArrayList<>();
+        for (LocalClaim claim : claims.getOrDefault(tag, Map.of()).values()) {
+            claim.isShared |= isMarked(tag, claim.mode());
+            if (claim.isShared) {
+                shared.add(claim.reported());
+            }
+        }
+        return Collections.unmodifiableList(shared);
+    }
+
+    /// Takes the host's answer. False if there was none.
+    boolean finish(Report report, Reply reply) {
+        expireAdvisoryLease();
+        return get(() -> {
+            LockLease current = lease;
+            if (report.sync().lease() != (current == null ? LockSync.NO_LEASE : current.id)) {
+                return false;
+            }
+            switch (reply) {
+                case Reply.Renewed renewed -> renew(report, renewed);
+                case Reply.NewTerm(long newTerm) -> {
+                    term = newTerm;
+                    marksSeen = 0;
+                    dirty.addAll(report.sync().claims().keySet());
+                    dirty.addAll(claims.keySet());
+                    changes++;
+                }
+                case Reply.Revoked() -> loseLease();
+                case Reply.NotHost() -> dirty.addAll(report.sync().claims().keySet());
+            }
+            return !(reply instanceof Reply.NotHost);
+        });
+    }
+
+    /// Ends an advisory lease that was not renewed in time, before the host can.
+    void expireAdvisoryLease() {
+        if (space == LockSpace.ADVISORY) {
+            run(() -> {
+                if (lease != null && !lease.isTrusted(clock.bootNanos())) {
+                    loseLease();
+                }
+            });
+        }
+    }
+
+    private void renew(Report report, Reply.Renewed renewed) {
+        boolean isNew = lease == null;
+        LockLease current = lease != null ? lease : new LockLease(renewed.lease());
+        lease = current;
+        term = renewed.term();
+        current.until = Timestamp.max(current.until, renewed.until());
+        current.trustedUntilNanos = report.sentNanos() + space.trustedNanos();
+        reported = Math.max(reported, report.changes());
+        Marks newMarks = renewed.marks();
+        if (newMarks != null) {
+            adopt(newMarks);
+        }
+        if (renewed.wantsReport() || (isNew && !hasMarks)) {
+            changes++;
+        }
+        renewed.decisions().forEach(this::decide);
+        List.copyOf(lingering.keySet()).stream()
+                .filter(claim ->
+                        renewed.now().isAfter(lingering.getOrDefault(claim, Timestamp.MAX)))
+                .forEach(this::drop);
+    }
+
+    private void adopt(Marks newMarks) {
+        if (newMarks.isComplete()) {
+            marks.keySet().retainAll(newMarks.modes().keySet());
+            hasMarks = true;
+        }
+        newMarks.modes()
+                .forEach((tag, modes) -> {
+                    int before = marks.getOrDefault(tag, 0);
+                    marks.put(tag, newMarks.isComplete() ? modes : before | modes);
+                    if ((modes & ~before) != 0 && claims.containsKey(tag)) {
+                        dirty.add(tag);
+                    }
+                });
+        marksSeen = newMarks.version();
+    }
+
+    private void decide(Decision decision) {
+        LocalClaim claim = claims.getOrDefault(decision.tag(), Map.of()).get(decision.claim());
+        if (claim == null || claim.state == Claim.State.HELD) {
+            return;
+        }
+        if (decision.isGranted() && claim.state != Claim.State.OBSERVING) {
+            claim.state = Claim.State.HELD;
+            undecided--;
+            dirty.add(claim.tag());
+        } else {
+            // It is in nobody's way at the host, so the next report is soon enough.
+            long before = changes;
+            drop(claim);
+            changes = before;
+        }
+        claim.outcome()
+                .complete(
+                        decision.isGranted()
+                                ? new Outcome.Granted()
+                                : new Outcome.Refused(decision.blockers()));
+    }
+
+    private void drop(LocalClaim claim) {
+        Map<Long, LocalClaim> onTag = claims.get(claim.tag());
+        if (onTag == null || onTag.remove(claim.id) == null) {
+            return;
+        }
+        if (onTag.isEmpty()) {
+            claims.remove(claim.tag());
+        }
+        if (!lingering.isEmpty()) {
+            lingering.remove(claim);
+        }
+        requests -= claim.isLocal() ? 0 : 1;
+        undecided -= claim.state == Claim.State.HELD ? 0 : 1;
+        if (claim.isShared) {
+            usedNanos = clock.bootNanos();
+            changed(claim.tag());
+        }
+    }
+
+    private void loseLease() {
+        if (lease != null) {
+            lease.isLost = true;
+        }
+        for (Map<Long, LocalClaim> onTag : claims.values()) {
+            for (LocalClaim claim : onTag.values()) {
+                if (claim.state != Claim.State.HELD) {
+                    claim.outcome().complete(new Outcome.Lost());
+                } else if (space == LockSpace.ADVISORY) {
+                    claim.owner.advisoryLocksLost();
+                }
+            }
+        }
+        lease = null;
+        claims.clear();
+        marks.clear();
+        dirty.clear();
+        lingering.clear();
+        hasMarks = false;
+        marksSeen = 0;
+        requests = 0;
+        undecided = 0;
+        reported = changes;
+    }
+
+    private boolean isMarked(LockTag tag, TableLockMode mode) {
+        return !marks.isEmpty() && (marks.getOrDefault(tag, 0) & mode.bit()) != 0;
+    }
+
+    private void changed(LockTag tag) {
+        dirty.add(tag);
+        changes++;
+    }
+
+    private <T> T get(Supplier<T> read) {
+        lock.lock();
+        try {
+            return read.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

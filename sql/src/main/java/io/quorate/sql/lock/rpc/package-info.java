@@ -1,0 +1,5 @@
+/// The messages of the lock service. Described in `docs/rpc.md`.
+@NullMarked
+package io.quorate.sql.lock.rpc;
+
+import org.jspecify.annotations.NullMarked;

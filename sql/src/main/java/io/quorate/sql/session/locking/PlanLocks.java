@@ -1,0 +1,147 @@
+package io.quorate.sql.session.locking;
+
+import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.PlanNode.ChangedTable;
+import io.quorate.sql.plan.PlanNode.MergeAction;
+import io.quorate.sql.plan.TableKeys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The table locks of a statement with a plan, in PostgreSQL's modes. Those for foreign keys are taken up front, for
+/// every check or action that the statement could cause.
+public final class PlanLocks {
+    private final SessionLocks locks;
+    private final List<TableDescriptor> written = new ArrayList<>(2);
+
+    /// The actions followed so far; foreign keys may form cycles.
+    private final List<Followed> followed = new ArrayList<>(0);
+
+    private record Followed(long key, boolean isDelete) {}
+
+    private PlanLocks(SessionLocks locks) {
+        this.locks = locks;
+    }
+
+    /// Takes them, before the statement's snapshot. False if it may have waited, so that the plan may be outdated.
+    public static boolean take(PhysicalPlan plan, SessionLocks locks) {
+        long waits = locks.waits();
+        PlanLocks taking = new PlanLocks(locks);
+        taking.changes(plan.root());
+        for (TableDescriptor table : plan.access().locked()) {
+            taking.lock(table, TableLockMode.ROW_SHARE);
+        }
+        for (TableDescriptor table : plan.access().scanned()) {
+            if (!has(taking.written, table) && !has(plan.access().locked(), table)) {
+                taking.lock(table, TableLockMode.READ);
+            }
+        }
+        return locks.waits() == waits;
+    }
+
+    private void changes(PlanNode node) {
+        switch (node) {
+            case PlanNode.Insert insert -> {
+                inserts(insert.table());
+                if (insert.conflict() != null) {
+                    updates(insert.table(), insert.conflict().positions());
+                }
+            }
+            case PlanNode.Update update -> updates(update.table(), update.positions());
+            case PlanNode.Delete delete -> deletes(delete.table());
+            case PlanNode.Merge merge ->
+                    merge.branches().forEach(branch -> merges(merge.table(), branch.action()));
+            case PlanNode.With with -> {
+                changes(with.body());
+                with.tables().forEach(table -> changes(table.plan()));
+            }
+            default -> {}
+        }
+    }
+
+    private void merges(ChangedTable table, MergeAction action) {
+        switch (action) {
+            case MergeAction.Insert _ -> inserts(table);
+            case MergeAction.Update update -> updates(table, update.positions());
+            case MergeAction.Delete _ -> deletes(table);
+            case MergeAction.Nothing _ -> writes(table);
+        }
+    }
+
+    private void inserts(ChangedTable table) {
+        writes(table);
+        for (TableKeys.Reference reference : table.keys().references()) {
+            lock(reference.referenced().table(), TableLockMode.ROW_SHARE);
+        }
+    }
+
+    private void updates(ChangedTable table, int[] assigned) {
+        writes(table);
+        // A generated column may change with any other.
+        int[] changed = table.generated().isEmpty() ? assigned : null;
+        for (TableKeys.Reference reference : table.keys().references()) {
+            if (overlap(changed, reference.positions())) {
+                lock(reference.referenced().table(), TableLockMode.ROW_SHARE);
+            }
+        }
+        for (TableKeys.Dependent dependent : table.keys().dependents()) {
+            if (overlap(changed, dependent.referenced())) {
+                follow(dependent, dependent.key().onUpdate(), false);
+            }
+        }
+    }
+
+    private void deletes(ChangedTable table) {
+        writes(table);
+        for (TableKeys.Dependent dependent : table.keys().dependents()) {
+            follow(dependent, dependent.key().onDelete(), true);
+        }
+    }
+
+    private void follow(TableKeys.Dependent dependent, Action action, boolean isDelete) {
+        Followed step = new Followed(dependent.key().oid(), isDelete);
+        if (followed.contains(step)) {
+            return;
+        }
+        followed.add(step);
+        if (action == Action.NO_ACTION || action == Action.RESTRICT) {
+            lock(dependent.table().keys().table(), TableLockMode.ROW_SHARE);
+        } else if (action == Action.CASCADE && isDelete) {
+            deletes(dependent.table());
+        } else {
+            updates(dependent.table(), dependent.positions());
+        }
+    }
+
+    private void writes(ChangedTable table) {
+        written.add(table.keys().table());
+        lock(table.keys().table(), TableLockMode.ROW_EXCLUSIVE);
+    }
+
+    private void lock(TableDescriptor table, TableLockMode mode) {
+        locks.lock(LockTag.relation(table.oid()), mode, SessionLocks.Scope.TRANSACTION);
+    }
+
+    /// @param changed null for all columns
+    private static boolean overlap(int @Nullable [] changed, int[] columns) {
+        return changed == null
+                || Arrays.stream(changed)
+                        .anyMatch(each -> Arrays.stream(columns).anyMatch(other -> other == each));
+    }
+
+    private static boolean has(List<TableDescriptor> tables, TableDescriptor wanted) {
+        for (TableDescriptor table : tables) {
+            if (table.oid() == wanted.oid()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
