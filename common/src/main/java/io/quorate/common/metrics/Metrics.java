@@ -1,5 +1,13 @@
 package io.quorate.common.metrics;
 
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -7,27 +15,77 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// The counters and gauges of one node. There is one instance per node, handed down by
-/// constructors; nothing here is static.
+/// The metrics of one node, in a Prometheus registry of its own.
+///
+/// Values are recorded in [LongAdder]s that the registry collects. The client's own histogram takes a lock for each
+/// observation and waits by the machine's clock when it is read, which suits neither the Raft loops nor the simulator.
 public final class Metrics {
+    private static final String COUNTER_SUFFIX = "_total";
+
+    private final PrometheusRegistry registry = new PrometheusRegistry();
     private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
     private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
+    private final Map<String, Latency> latencies = new ConcurrentHashMap<>();
 
     /// The counter of that name, made at its first use. Keep it in a field: the look-up hashes.
     public LongAdder counter(String name) {
-        return counters.computeIfAbsent(name, _ -> new LongAdder());
+        return counters.computeIfAbsent(
+                name,
+                _ -> {
+                    LongAdder counter = new LongAdder();
+                    register(() -> counterSnapshot(name, counter.sum()));
+                    return counter;
+                });
     }
 
-    /// A number read when someone looks.
+    /// A number read when someone looks. Replaces an earlier one of that name.
     public void gauge(String name, LongSupplier value) {
-        gauges.put(name, value);
+        if (gauges.put(name, value) == null) {
+            register(() -> gaugeSnapshot(name, gauges.getOrDefault(name, value).getAsLong()));
+        }
     }
 
-    /// All values by name.
+    /// The latency histogram of that name, which ends in `_seconds`, made at its first use.
+    public Latency latency(String name) {
+        return latencies.computeIfAbsent(
+                name,
+                _ -> {
+                    Latency latency = new Latency();
+                    register(() -> latency.snapshot(name));
+                    return latency;
+                });
+    }
+
+    /// The counters and gauges by name.
     public SortedMap<String, Long> snapshot() {
         SortedMap<String, Long> values = new TreeMap<>();
         counters.forEach((name, adder) -> values.put(name, adder.sum()));
         gauges.forEach((name, gauge) -> values.put(name, gauge.getAsLong()));
         return values;
+    }
+
+    /// All metrics, for Prometheus's exposition formats.
+    public MetricSnapshots scrape() {
+        return registry.scrape();
+    }
+
+    private void register(Collector collector) {
+        registry.register(collector);
+    }
+
+    /// The exposition formats add the suffix.
+    private static MetricSnapshot counterSnapshot(String name, long value) {
+        int end = name.length() - (name.endsWith(COUNTER_SUFFIX) ? COUNTER_SUFFIX.length() : 0);
+        return CounterSnapshot.builder()
+                .name(name.substring(0, end))
+                .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
+                .build();
+    }
+
+    private static MetricSnapshot gaugeSnapshot(String name, long value) {
+        return GaugeSnapshot.builder()
+                .name(name)
+                .dataPoint(GaugeDataPointSnapshot.builder().value((double) value).build())
+                .build();
     }
 }

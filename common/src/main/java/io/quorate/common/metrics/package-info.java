@@ -1,4 +1,4 @@
-/// Counters of one node, named `quorate_<module>_<thing>_<unit>`.
+/// Counters, gauges and latency histograms of one node, named `quorate_<module>_<thing>_<unit>`.
 @NullMarked
 package io.quorate.common.metrics;
 

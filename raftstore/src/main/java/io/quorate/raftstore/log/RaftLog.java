@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Latency;
 import io.quorate.raftstore.api.GroupId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -45,6 +46,7 @@ public final class RaftLog implements Closeable {
     private final Quarantine quarantine;
     private final Spares spares;
     private final LongAdder fsyncs;
+    private final Latency fsyncLatency;
     private final LongAdder writtenBytes;
 
     /// By sequence. Changed by the writer, read by all.
@@ -107,6 +109,7 @@ public final class RaftLog implements Closeable {
         this.config = config;
         this.lock = lock;
         this.fsyncs = env.metrics().counter("quorate_raftstore_fsyncs_total");
+        this.fsyncLatency = env.metrics().latency("quorate_raftstore_fsync_seconds");
         this.writtenBytes = env.metrics().counter("quorate_raftstore_log_written_bytes_total");
         this.spares = new Spares(env, config);
         LogRecovery.Recovered found = new LogRecovery(env, config, new Reader()).run();
@@ -427,7 +430,9 @@ public final class RaftLog implements Closeable {
             return;
         }
         if (!config.syncSkipped()) {
+            long beganNanos = env.clock().nanos();
             active.sync();
+            fsyncLatency.record(env.clock().nanos() - beganNanos);
         }
         fsyncs.increment();
         durableLsn = lastLsn;

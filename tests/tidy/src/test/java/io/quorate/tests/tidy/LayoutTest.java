@@ -32,6 +32,8 @@ class LayoutTest {
                     List.of("io.quorate.pgwire", "io.quorate.server.net"),
                     "org.bouncycastle",
                     List.of("io.quorate.server.security"),
+                    "io.prometheus",
+                    List.of("io.quorate.common.metrics", "io.quorate.server.monitor"),
                     "picocli",
                     List.of("io.quorate.server.cli", "io.quorate.tools.slt"),
                     "com.zaxxer.hikari",
