@@ -25,6 +25,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
@@ -72,8 +73,25 @@ public final class Binder {
             BindContext context,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
+        try {
+            return bind(
+                    statement,
+                    new Binding(functions, context, new ParameterTypes(declaredTypes), literals));
+        } catch (QuorateException error) {
+            // Scans that return keys are slower, and looking for ctid first would cost every
+            // statement.
+            if (error.code() != ErrorCode.UNDEFINED_COLUMN
+                    || !SystemColumns.namesRowKey(statement)) {
+                throw error;
+            }
+        }
         Binding binding =
                 new Binding(functions, context, new ParameterTypes(declaredTypes), literals);
+        binding.exposeRowKeys();
+        return bind(statement, binding);
+    }
+
+    private BoundStatement bind(Statement statement, Binding binding) {
         binding.allowChangesIn(
                 withOf(statement),
                 (change, scope, position) -> changeInWith(binding, change, scope, position));

@@ -16,6 +16,7 @@ import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -33,6 +34,7 @@ import io.quorate.sql.stored.Resolution;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -65,12 +67,29 @@ public final class DefinitionBinder {
         return new DefinitionBinder(functions, context, true);
     }
 
-    /// The same binder against another schema.
-    public DefinitionBinder against(Schema schema) {
-        return new DefinitionBinder(
-                functions,
-                new BindContext(schema, context.searchPath(), context.format()),
-                keepsRelativeTimes);
+    /// Whether a query groups by the table's primary key and selects columns that the key determines.
+    public boolean reliesOnKey(StoredQuery stored, TableDescriptor table) {
+        if (table.hasHiddenRowId() || !stored.sql().toUpperCase(Locale.ROOT).contains("GROUP")) {
+            return false;
+        }
+        Schema schema = context.schema();
+        TableDescriptor keyless =
+                table.withPrimary(new IndexDescriptor(0, 1, "", true, true, List.of(), null));
+        Schema changed =
+                schema.catalog().schemaWith(schema.databaseOid(), schema.objects().with(keyless));
+        try {
+            new DefinitionBinder(
+                            functions,
+                            new BindContext(changed, context.searchPath(), context.format()),
+                            keepsRelativeTimes)
+                    .query(stored);
+            return false;
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.GROUPING_ERROR) {
+                throw error;
+            }
+            return true;
+        }
     }
 
     /// The default of a column or domain. Its constants do not take the type's modifier, which a later ALTER

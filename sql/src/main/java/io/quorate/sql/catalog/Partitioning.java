@@ -27,23 +27,41 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
 
     /// @param columnIds the order of its columns, where it has one of its own; others follow
     /// @param parts how it is parted further; null for one that is not
+    /// @param indexes what it knows of the table's indexes; an entry whose index is gone means nothing
     public record Partition(
             long oid,
             String schema,
             String name,
             Bound bound,
             List<Integer> columnIds,
-            @Nullable Partitioning parts) {
+            @Nullable Partitioning parts,
+            List<PartitionIndex> indexes) {
         public Partition {
             columnIds = List.copyOf(columnIds);
+            indexes = List.copyOf(indexes);
+        }
+
+        /// A new partition.
+        public Partition(
+                long oid,
+                String schema,
+                String name,
+                Bound bound,
+                List<Integer> columnIds,
+                @Nullable Partitioning parts) {
+            this(oid, schema, name, bound, columnIds, parts, List.of());
+        }
+
+        public Partition withIndexes(List<PartitionIndex> newIndexes) {
+            return new Partition(oid, schema, name, bound, columnIds, parts, newIndexes);
         }
 
         public Partition withName(String newSchema, String newName) {
-            return new Partition(oid, newSchema, newName, bound, columnIds, parts);
+            return new Partition(oid, newSchema, newName, bound, columnIds, parts, indexes);
         }
 
         Partition withParts(@Nullable Partitioning newParts) {
-            return new Partition(oid, schema, name, bound, columnIds, newParts);
+            return new Partition(oid, schema, name, bound, columnIds, newParts, indexes);
         }
     }
 
@@ -113,7 +131,8 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
                             each.name(),
                             each.bound(),
                             each.columnIds().stream().map(number).toList(),
-                            parts == null ? null : parts.mapColumns(number)));
+                            parts == null ? null : parts.mapColumns(number),
+                            each.indexes()));
         }
         return withPartitions(all);
     }

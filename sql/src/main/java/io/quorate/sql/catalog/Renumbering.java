@@ -28,6 +28,7 @@ public final class Renumbering {
                     "object",
                     "storage",
                     "counter",
+                    "index",
                     "domain",
                     "namespace",
                     "ownerTable",
@@ -47,7 +48,7 @@ public final class Renumbering {
         Walk collect =
                 new Walk(
                         id -> {
-                            if (id >= FIRST_ASSIGNED) {
+                            if (id >= FIRST_ASSIGNED && id < TableDescriptor.ARRAY_OID_OFFSET) {
                                 newIds.put(id, id);
                             }
                             return id;
@@ -65,7 +66,8 @@ public final class Renumbering {
 
     /// The id of the copy; any other id, such as a built-in one or a role's, stays.
     public long id(long old) {
-        return newIds.getOrDefault(old, old);
+        long offset = old < TableDescriptor.ARRAY_OID_OFFSET ? 0 : TableDescriptor.ARRAY_OID_OFFSET;
+        return newIds.getOrDefault(old - offset, old - offset) + offset;
     }
 
     /// @param sql renumbers bound SQL, and is told whether that is a query

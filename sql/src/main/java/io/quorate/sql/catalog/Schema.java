@@ -240,9 +240,25 @@ public final class Schema {
         return objects.types().get(oid);
     }
 
-    /// The user's type whose arrays have that oid.
+    /// As [#type], or the row type of a table.
+    public @Nullable TypeDescriptor typeOrRowType(long oid) {
+        TableDescriptor table = table(oid);
+        return table == null ? type(oid) : table.rowType();
+    }
+
+    /// As [#findType], or else the row type of a table.
+    public @Nullable TypeDescriptor findTypeOrRowType(
+            @Nullable String schema, String name, List<String> searchPath) {
+        TypeDescriptor type = findType(schema, name, searchPath);
+        return type == null && find(schema, name, searchPath) instanceof TableDescriptor table
+                ? table.rowType()
+                : type;
+    }
+
+    /// The user's type or row type whose arrays have that oid.
     public @Nullable TypeDescriptor typeOfElements(long arrayOid) {
-        return typesByArrayOid.get(arrayOid);
+        TableDescriptor table = table(arrayOid - TableDescriptor.ARRAY_OID_OFFSET);
+        return table == null ? typesByArrayOid.get(arrayOid) : table.rowType();
     }
 
     /// The domain of that oid; null for 0 and every other type.
@@ -261,7 +277,7 @@ public final class Schema {
         if (builtIn != null) {
             return builtIn;
         }
-        TypeDescriptor made = type(oid);
+        TypeDescriptor made = typeOrRowType(oid);
         TypeDescriptor element = typeOfElements(oid);
         return made != null
                 ? made.type()

@@ -2,6 +2,7 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,6 +40,9 @@ public record TableDescriptor(
         @Nullable TableStatistics statistics,
         int replicas)
         implements Relation {
+
+    /// A table's row type has the table's oid, and arrays of it that oid plus this.
+    public static final long ARRAY_OID_OFFSET = 1L << 29;
 
     public TableDescriptor {
         columns = List.copyOf(columns);
@@ -101,6 +105,16 @@ public record TableDescriptor(
             count--;
         }
         return columns.subList(0, count);
+    }
+
+    /// The composite type of its rows.
+    public TypeDescriptor.CompositeType rowType() {
+        List<SqlType.Field> fields =
+                visibleColumns().stream()
+                        .map(column -> new SqlType.Field(column.id(), column.name(), column.type()))
+                        .toList();
+        return new TypeDescriptor.CompositeType(
+                oid, oid + ARRAY_OID_OFFSET, schema, name, fields, nextColumnId, oid);
     }
 
     /// Without the hidden columns that no index needs.

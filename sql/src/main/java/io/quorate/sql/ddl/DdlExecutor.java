@@ -28,6 +28,7 @@ import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionChanges;
+import io.quorate.sql.ddl.table.PartitionIndexes;
 import io.quorate.sql.ddl.table.SequenceBuilder;
 import io.quorate.sql.ddl.table.SequenceChanges;
 import io.quorate.sql.ddl.table.StorageHints;
@@ -37,6 +38,7 @@ import io.quorate.sql.ddl.type.DomainChanges;
 import io.quorate.sql.ddl.type.TypeAlterations;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectKind;
@@ -179,7 +181,7 @@ public final class DdlExecutor {
 
     public void createIndex(TableStatement.CreateIndex statement, DdlSession session) {
         if (Relations.find(statement.table(), session) instanceof TablePart part) {
-            indexes.create(PartitionChanges.ofTable(statement, part), part.table(), session);
+            new PartitionIndexes(indexes, session).create(statement, part);
             return;
         }
         TableDescriptor table = table(statement.table(), session);
@@ -255,6 +257,10 @@ public final class DdlExecutor {
                     detach, statement.name(), table -> createTable(table, session), session);
             return;
         }
+        if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
+            new PartitionIndexes(indexes, session).attach(statement.name(), attach.index());
+            return;
+        }
         for (List<AlterAction> step : TableChanges.steps(statement.actions())) {
             boolean found =
                     switch (step.getFirst()) {
@@ -269,6 +275,19 @@ public final class DdlExecutor {
                             Views.renameColumn(view, rename, session);
                             yield true;
                         }
+                        case AlterAction.AddConstraint add
+                                when add.constraint() instanceof Constraint.Key key
+                                        && Relations.find(statement.name(), session)
+                                                instanceof TablePart part -> {
+                            new PartitionIndexes(indexes, session).addKey(key, part);
+                            yield true;
+                        }
+                        case AlterAction.DropConstraint drop
+                                when Relations.find(statement.name(), session)
+                                        instanceof TablePart part ->
+                                new PartitionIndexes(indexes, session)
+                                                .dropKey(drop.name().text(), part)
+                                        || alterTable(statement, step, session);
                         default -> alterTable(statement, step, session);
                     };
             if (!found) {

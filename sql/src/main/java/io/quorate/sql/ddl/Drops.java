@@ -121,6 +121,12 @@ final class Drops {
     /// The columns of a type go with it, and so do the expressions and views that use it.
     private void addUses(TypeDescriptor type, Schema schema) {
         String on = "type " + session.shown(type.schema(), type.name());
+        addColumns(type, schema, on);
+        dependents.addUsers(type.oid(), 0, on);
+    }
+
+    /// The columns, attributes and domains of a type.
+    private void addColumns(TypeDescriptor type, Schema schema, String on) {
         for (TableDescriptor table : schema.tables()) {
             if (tables.containsKey(table.oid()) || table.query() != null) {
                 continue;
@@ -149,7 +155,6 @@ final class Drops {
                 addUses(other, schema);
             }
         }
-        dependents.addUsers(type.oid(), 0, on);
     }
 
     private void addFields(TypeDescriptor.CompositeType composite, TypeDescriptor type, String on) {
@@ -341,6 +346,7 @@ final class Drops {
         }
         found.values().forEach(Runnable::run);
         addUsers(table);
+        addColumns(table.rowType(), schema, "type " + session.shown(table));
         dependents.addUsersOfSequences(table, 0);
     }
 

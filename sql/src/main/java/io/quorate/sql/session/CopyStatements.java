@@ -13,7 +13,9 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.schema.RowTarget;
 import io.quorate.sql.exec.CompiledPlan;
@@ -87,14 +89,15 @@ final class CopyStatements {
         boolean isAlone = session.takeSyncExpected() && transactions.isFresh();
         while (true) {
             Schema schema = transactions.schema();
-            TableDescriptor table = table(source.name(), schema);
-            List<ColumnDescriptor> columns = columns(source, table);
+            Relation named = relation(source.name(), schema);
+            TableDescriptor table = table(named);
+            List<ColumnDescriptor> columns = columns(source, named);
             options.requireColumns(names(columns), name -> table.column(name) != null);
             List<@Nullable SqlType> types = new ArrayList<>();
             columns.forEach(column -> types.add(column.type()));
             CompiledPlan plan =
                     session.plan(
-                            Parser.parseStatement(Loader.insertSql(table, columns)), schema, types);
+                            Parser.parseStatement(Loader.insertSql(named, columns)), schema, types);
             Expression where = copy.where();
             CompiledPlan filter =
                     where == null
@@ -202,16 +205,21 @@ final class CopyStatements {
         return found;
     }
 
-    private TableDescriptor table(QualifiedName name, Schema schema) {
-        if (relation(name, schema) instanceof TableDescriptor table) {
-            return table;
-        }
-        throw new QuorateException(
-                ErrorCode.WRONG_OBJECT_TYPE, "cannot copy to \"" + name.last() + "\"");
+    /// The table that holds the rows of a table or partition.
+    private static TableDescriptor table(Relation relation) {
+        return switch (relation) {
+            case TableDescriptor table -> table;
+            case TablePart part -> part.table();
+            case ViewDescriptor _, SystemView _ ->
+                    throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "cannot copy to \"" + relation.name() + "\"");
+        };
     }
 
     private static List<ColumnDescriptor> columns(
-            UtilityStatement.CopySource.Table source, TableDescriptor table) {
+            UtilityStatement.CopySource.Table source, Relation named) {
+        TableDescriptor table = table(named);
         List<ColumnDescriptor> columns = new ArrayList<>();
         for (Name name : source.columns()) {
             ColumnDescriptor column = table.column(name.text());
@@ -221,15 +229,14 @@ final class CopyStatements {
                                 "column \""
                                         + name.text()
                                         + "\" of relation \""
-                                        + table.name()
+                                        + named.name()
                                         + "\" does not exist")
                         .withPosition(name.position());
             }
             columns.add(column);
         }
         if (columns.isEmpty()) {
-            columns.addAll(table.visibleColumns());
-            columns.removeIf(ColumnDescriptor::isGenerated);
+            copied(named).forEach(column -> columns.add((ColumnDescriptor) column));
         }
         return columns;
     }
@@ -240,9 +247,10 @@ final class CopyStatements {
 
     /// What COPY means without a list of columns: those that are not computed.
     private static List<? extends RelationColumn> copied(Relation relation) {
-        return relation instanceof TableDescriptor table
-                ? table.visibleColumns().stream().filter(column -> !column.isGenerated()).toList()
-                : relation.columns();
+        return relation.columns().stream()
+                .filter(column ->
+                        !(column instanceof ColumnDescriptor stored && stored.isGenerated()))
+                .toList();
     }
 
     private ExecutionContext context(
@@ -334,7 +342,7 @@ final class CopyStatements {
             // The session fails the transaction, which takes the rows back.
         }
 
-        static String insertSql(TableDescriptor table, List<ColumnDescriptor> columns) {
+        static String insertSql(Relation table, List<ColumnDescriptor> columns) {
             StringBuilder sql = new StringBuilder("INSERT INTO ");
             sql.append(Identifiers.quote(table.schema()))
                     .append('.')

@@ -24,6 +24,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.SequenceChanges;
+import io.quorate.sql.ddl.type.RowTypeUsers;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
@@ -55,6 +56,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +118,14 @@ final class SchemaStatements implements DdlSession {
             return "ALTER DATABASE";
         }
         return services.ddl().run(statement, this);
+    }
+
+    /// Runs a statement, then updates what uses the row types of the tables that it changed.
+    String keepingRowTypes(Supplier<String> statement) {
+        Schema before = changes().known();
+        String tag = statement.get();
+        RowTypeUsers.update(before, this);
+        return tag;
     }
 
     /// @param isLocal whether the statement is about temporary objects only

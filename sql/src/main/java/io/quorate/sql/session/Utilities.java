@@ -85,7 +85,12 @@ final class Utilities {
 
     /// A statement that restarts sends its notices again.
     private UtilityResult changeSchema(Supplier<String> statement) {
-        return done(transactions.changes().runStatement(statement, session::takeNotices));
+        return done(
+                transactions
+                        .changes()
+                        .runStatement(
+                                () -> schemaStatements.keepingRowTypes(statement),
+                                session::takeNotices));
     }
 
     /// The columns a statement returns; null for none.

@@ -6,9 +6,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.FunctionCall;
@@ -199,19 +197,11 @@ public final class BoundSql {
     /// A built-in type, a user's type or a table's row type; 42704 if it was dropped.
     public static SqlType type(int oid, Schema schema) {
         SqlType type = schema.typeByOid(oid);
-        if (type != null) {
-            return type;
-        }
-        TableDescriptor table = schema.table(oid);
-        if (table == null) {
+        if (type == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
         }
-        List<SqlType.Field> fields = new ArrayList<>();
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            fields.add(new SqlType.Field(column.id(), column.name(), column.type()));
-        }
-        return SqlType.compositeOf(oid, table.name(), 0, fields);
+        return type;
     }
 
     private static boolean isReserved(QualifiedName name) {

@@ -69,6 +69,10 @@ record Answers(CatalogNames names, Definitions definitions) {
                             .arguments(
                                     oid(arguments), function.equals("pg_get_function_arguments"));
             case "pg_relation_is_publishable" -> names.schema().table(oid(arguments)) != null;
+            case "pg_get_partition_constraintdef" ->
+                    PartitionFamily.constraint(definitions, oid(arguments));
+            case "pg_get_ruledef", "pg_get_ruledef_ext" ->
+                    definitions.rule(oid(arguments), isPretty(arguments));
             case "pg_get_partkeydef" -> PartitionFamily.keys(definitions, oid(arguments));
             case "pg_partition_ancestors" ->
                     PartitionFamily.ancestors(names.schema(), oid(arguments)).iterator();
@@ -87,9 +91,7 @@ record Answers(CatalogNames names, Definitions definitions) {
     /// answer is null, as PostgreSQL's for an object that does not exist.
     private static @Nullable Object absent(String function) {
         return switch (function) {
-            case "pg_get_ruledef",
-                    "pg_get_ruledef_ext",
-                    "pg_get_triggerdef",
+            case "pg_get_triggerdef",
                     "pg_get_triggerdef_ext",
                     "pg_get_functiondef",
                     "pg_get_function_sqlbody",
@@ -138,11 +140,12 @@ record Answers(CatalogNames names, Definitions definitions) {
     }
 
     private @Nullable Boolean isTypeVisible(int oid) {
-        TypeDescriptor made = names.schema().type(oid);
+        TypeDescriptor element = names.schema().typeOfElements(oid);
+        TypeDescriptor made = element == null ? names.schema().typeOrRowType(oid) : element;
         if (made == null) {
             return names.schema().typeByOid(oid) == null ? null : true;
         }
-        return names.schema().findType(null, made.name(), names.searchPath()) == made;
+        return names.isVisible(made);
     }
 
     /// @param arguments the enum's oid, then its values as they were given, which may be null

@@ -13,6 +13,7 @@ import io.quorate.sql.system.pgcatalog.ClassFamily;
 import io.quorate.sql.system.pgcatalog.ClusterFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
+import io.quorate.sql.system.pgcatalog.DependFamily;
 import io.quorate.sql.system.pgcatalog.IndexFamily;
 import io.quorate.sql.system.pgcatalog.ListingFamily;
 import io.quorate.sql.system.pgcatalog.LockFamily;
@@ -74,6 +75,7 @@ public final class SystemCatalog {
         new ClusterFamily(roles).register(contents);
         LockFamily.register(contents);
         SequenceFamily.register(contents);
+        DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);
         new StatisticsView(routines, superuser).register(contents);

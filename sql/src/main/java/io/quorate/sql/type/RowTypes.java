@@ -27,7 +27,12 @@ public final class RowTypes {
                                     new Field("relid", SqlType.REGCLASS),
                                     new Field("parentrelid", SqlType.REGCLASS),
                                     new Field("isleaf", SqlType.BOOL),
-                                    new Field("level", SqlType.INT4))));
+                                    new Field("level", SqlType.INT4))),
+                    new Anonymous(
+                            "option",
+                            List.of(
+                                    new Field("option_name", SqlType.TEXT),
+                                    new Field("option_value", SqlType.TEXT))));
 
     private static final Map<Integer, List<Field>> FIELDS =
             Map.of(

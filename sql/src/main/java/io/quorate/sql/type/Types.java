@@ -112,4 +112,9 @@ public final class Types {
         types.addAll(RangeTypes.pseudoTypes());
         return types;
     }
+
+    /// A number as a value of `xid`: 32 bits, and none of the three special ids.
+    public static long xid(long number) {
+        return 3 + number % ((1L << 32) - 3);
+    }
 }

@@ -16,12 +16,14 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.With;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +70,7 @@ public final class ChangeBinder {
         List<Assignment> assignments =
                 new Assignments(binding, source.target(), source.scope())
                         .bind(update.assignments());
-        List<Output> returning = returning(update.returning(), source);
+        List<Output> returning = returning(update.returning(), withoutOldKey(source));
         return new BoundUpdate(
                 source.commonTables().ofWholeChange(),
                 source.table(),
@@ -121,6 +123,24 @@ public final class ChangeBinder {
         }
         commonTables.sourceBound();
         return new Source(changed, rel, scope, commonTables);
+    }
+
+    /// The key that the scan read need not be that of the updated row.
+    private static Source withoutOldKey(Source source) {
+        Scope scope = source.scope();
+        List<Scope.Table> tables = new ArrayList<>(scope.tables());
+        Scope.Table target = tables.getFirst();
+        tables.set(
+                0,
+                target.withHidden(
+                        target.hidden().stream()
+                                .filter(column -> !SystemColumns.isRowKey(column))
+                                .toList()));
+        return new Source(
+                source.target(),
+                source.rel(),
+                new Scope(scope.closure(), tables, scope.columns(), scope.commonTables()),
+                source.commonTables());
     }
 
     private List<Output> returning(List<Query.SelectItem> items, Source source) {

@@ -64,6 +64,14 @@ public final class FromBinder {
             return new Scope(base.closure(), tables, columns, base.commonTables());
         }
 
+        /// For an item of one table.
+        public Item withSystemColumn(Scope.Column column) {
+            Scope.Table table = tables.getFirst();
+            List<Scope.Column> hidden = new ArrayList<>(table.hidden());
+            hidden.add(column);
+            return new Item(rel, List.of(table.withHidden(hidden)), columns, lateral);
+        }
+
         int width() {
             return rel.types().size();
         }
@@ -161,11 +169,21 @@ public final class FromBinder {
             case ViewDescriptor view -> view(view, reference);
             case TablePart part -> {
                 Item item =
-                        Partitions.target(part, binding).item(this, reference.alias(), withKeys);
+                        Partitions.target(part, binding)
+                                .item(
+                                        this,
+                                        reference.alias(),
+                                        withKeys || binding.exposesRowKeys());
                 yield reference.only() && part.partition().parts() != null ? nothingOf(item) : item;
             }
             case TableDescriptor table -> {
-                Item item = withHidden(scan(table, reference.alias(), withKeys));
+                Item item =
+                        withRowKey(
+                                withHidden(
+                                        scan(
+                                                table,
+                                                reference.alias(),
+                                                withKeys || binding.exposesRowKeys())));
                 yield reference.only() && table.partitioning() != null ? nothingOf(item) : item;
             }
             case SystemView system -> scan(system, reference.alias(), withKeys);
@@ -173,6 +191,15 @@ public final class FromBinder {
     }
 
     /// What is parted has no rows besides those of its partitions.
+    /// Adds `ctid` to the scan of a table or partition, if the statement names it.
+    Item withRowKey(Item scan) {
+        Scope.Table named = scan.tables().getFirst();
+        TableDescriptor table = named.table();
+        return binding.exposesRowKeys() && table != null && named.keySlot() >= 0
+                ? scan.withSystemColumn(SystemColumns.rowKey(table, named.alias()))
+                : scan;
+    }
+
     private static Item nothingOf(Item item) {
         return new Item(
                 new Rel.Filter(item.rel(), Expr.Constant.FALSE), item.tables(), item.columns());
@@ -277,7 +304,7 @@ public final class FromBinder {
                         alias == null ? relation.schema() : null,
                         table,
                         keyed ? relation.columns().size() : -1);
-        List<Scope.Column> hidden = SystemColumns.of(relation, name);
+        List<Scope.Column> hidden = SystemColumns.of(relation, name, binding.context().schema());
         return new Item(
                 item.rel(),
                 item.tables().stream().map(each -> each.withHidden(hidden)).toList(),

@@ -9,6 +9,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
 import java.util.ArrayList;
@@ -61,14 +62,15 @@ public record Target(
     public FromBinder.Item item(FromBinder from, @Nullable TableAlias alias, boolean withKey) {
         FromBinder.Item scan = from.scan(table, named == table ? alias : null, withKey);
         if (named == table) {
-            return from.withHidden(scan);
+            return from.withRowKey(from.withHidden(scan));
         }
         Rel rel = from.withHidden(scan).rel();
         if (!conditions.isEmpty()) {
             List<Expr> all = conditions.stream().map(BoundCheck::condition).toList();
             rel = new Rel.Filter(rel, Exprs.and(all));
         }
-        return from.named(rel, named, columns, alias, withKey ? table : null);
+        FromBinder.Item item = from.named(rel, named, columns, alias, withKey ? table : null);
+        return named instanceof TablePart ? from.withRowKey(item) : item;
     }
 
     /// Where the target's column stands among those that can be named.

@@ -28,6 +28,7 @@ public final class Binding {
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
     private int commonTables;
+    private boolean exposesRowKeys;
     private @Nullable With statementWith;
     private @Nullable Changes changes;
 
@@ -87,6 +88,15 @@ public final class Binding {
     /// An entry of the stored query's range table; null if there is none at that index.
     public StoredQuery.@Nullable Source source(int index) {
         return index >= 0 && index < sources.size() ? sources.get(index) : null;
+    }
+
+    /// Gives the tables of the statement, but not those inside views, the column `ctid`.
+    public void exposeRowKeys() {
+        exposesRowKeys = true;
+    }
+
+    public boolean exposesRowKeys() {
+        return exposesRowKeys;
     }
 
     public void recordIn(@Nullable Resolution target) {

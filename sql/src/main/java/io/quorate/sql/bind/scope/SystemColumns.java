@@ -3,16 +3,72 @@ package io.quorate.sql.bind.scope;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
 import java.util.List;
 
 /// The columns that every relation has without showing them. Of PostgreSQL's there is `tableoid`; the
 /// others tell of its storage.
 public final class SystemColumns {
+    private static final String ROW_KEY = "ctid";
+
     private SystemColumns() {}
 
-    public static List<Scope.Column> of(Relation relation, String alias) {
-        return List.of(tableOid(relation, new Expr.Constant(relation.oid(), SqlType.OID), alias));
+    /// Those of a scan. The `xmin` of a system catalog is the catalog's version: tools compare it to find
+    /// out whether a row may have changed.
+    public static List<Scope.Column> of(Relation relation, String alias, Schema schema) {
+        Scope.Column tableOid =
+                tableOid(relation, new Expr.Constant(relation.oid(), SqlType.OID), alias);
+        if (!(relation instanceof SystemView) || !relation.schema().equals(Schema.PG_CATALOG)) {
+            return List.of(tableOid);
+        }
+        return List.of(
+                tableOid,
+                ofRow(
+                        "xmin",
+                        relation,
+                        new Expr.Constant(Types.xid(schema.version()), SqlType.XID),
+                        alias));
+    }
+
+    /// `ctid`: the key of the row, which a scan with keys returns behind the columns.
+    public static Scope.Column rowKey(TableDescriptor table, String alias) {
+        return new Scope.Column(
+                ROW_KEY, new Expr.ColumnRef(table.columns().size(), SqlType.BYTEA), 0, 0, alias);
+    }
+
+    public static boolean isRowKey(Scope.Column column) {
+        return column.name().equals(ROW_KEY);
+    }
+
+    public static boolean namesRowKey(Statement statement) {
+        boolean[] found = new boolean[1];
+        Trees.walk(
+                statement,
+                node ->
+                        found[0] |=
+                                node instanceof Expression.ColumnReference column
+                                        && column.last().equals(ROW_KEY));
+        return found[0];
+    }
+
+    /// `xmax` in the RETURNING list of an INSERT: 0 for a new row. For a row that ON CONFLICT DO UPDATE
+    /// changed, it is the transaction's id, which the upsert puts behind the columns.
+    public static Scope.Column ofInsert(TableDescriptor table, boolean mayUpdate, String alias) {
+        return new Scope.Column(
+                "xmax",
+                mayUpdate
+                        ? new Expr.ColumnRef(table.columns().size(), SqlType.XID)
+                        : new Expr.Constant(0L, SqlType.XID),
+                0,
+                0,
+                alias);
     }
 
     /// Where an outer join found no row, `tableoid` is NULL like the rest, which a column that is never
@@ -20,23 +76,32 @@ public final class SystemColumns {
     ///
     /// @param oid over a row that is there
     public static Scope.Column tableOid(Relation relation, Expr oid, String alias) {
+        return ofRow("tableoid", relation, oid, alias);
+    }
+
+    private static Scope.Column ofRow(String name, Relation relation, Expr value, String alias) {
         int slot = 0;
         for (RelationColumn column : relation.columns()) {
             if (column.notNull()) {
                 Expr present = new Expr.IsNull(new Expr.ColumnRef(slot, column.type()), true);
-                Expr absent = Expr.Constant.nullOf(SqlType.OID);
-                Expr value = new Expr.Case(List.of(present, oid, absent), SqlType.OID);
-                return new Scope.Column("tableoid", value, 0, 0, alias);
+                Expr absent = Expr.Constant.nullOf(value.type());
+                return new Scope.Column(
+                        name,
+                        new Expr.Case(List.of(present, value, absent), value.type()),
+                        0,
+                        0,
+                        alias);
             }
             slot++;
         }
-        return new Scope.Column("tableoid", oid, 0, 0, alias);
+        return new Scope.Column(name, value, 0, 0, alias);
     }
 
     /// Whether a column of [#of] is NULL where an outer join found no row.
     static boolean tellsAbsence(Scope.Column column) {
-        return column.expr() instanceof Expr.Case value
-                && value.children().getFirst() instanceof Expr.IsNull present
-                && present.negated();
+        return isRowKey(column)
+                || (column.expr() instanceof Expr.Case value
+                        && value.children().getFirst() instanceof Expr.IsNull present
+                        && present.negated());
     }
 }

@@ -171,7 +171,7 @@ public final class DescriptorCodec {
                 version >= STATISTICS_SINCE && in.getBoolean()
                         ? StatisticsCodec.read(columns, in)
                         : null;
-        Partitioning parts = version >= PARTITIONS_SINCE ? PartitionCodec.read(in) : null;
+        Partitioning parts = version >= PARTITIONS_SINCE ? PartitionCodec.read(in, version) : null;
         return new TableDescriptor(
                 oid,
                 schema,

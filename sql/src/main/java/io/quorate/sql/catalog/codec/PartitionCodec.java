@@ -3,6 +3,7 @@ package io.quorate.sql.catalog.codec;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.sql.catalog.PartitionIndex;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Limit;
@@ -27,6 +28,11 @@ final class PartitionCodec {
     private static final int IN = 1;
     private static final int RANGE = 2;
 
+    /// Lower codes are the ordinals of [PartitionIndex.Constraint].
+    private static final int INHERITED = 3;
+
+    private static final int WITH_INDEXES = 14;
+
     private PartitionCodec() {}
 
     static void write(@Nullable Partitioning partitioning, ByteWriter out) {
@@ -50,10 +56,12 @@ final class PartitionCodec {
                     writeBound(each.bound(), to);
                     DescriptorCodec.writeList(each.columnIds(), to, (id, ids) -> ids.putVarInt(id));
                     write(each.parts(), to);
+                    DescriptorCodec.writeList(each.indexes(), to, PartitionCodec::writeIndex);
                 });
     }
 
-    static @Nullable Partitioning read(ByteReader in) {
+    /// @param version of the table's descriptor
+    static @Nullable Partitioning read(ByteReader in, int version) {
         if (!in.getBoolean()) {
             return null;
         }
@@ -76,7 +84,38 @@ final class PartitionCodec {
                                         each.getString(),
                                         readBound(each),
                                         DescriptorCodec.readList(each, ByteReader::getVarInt),
-                                        read(each))));
+                                        read(each, version),
+                                        version < WITH_INDEXES
+                                                ? List.of()
+                                                : DescriptorCodec.readList(
+                                                        each, PartitionCodec::readIndex))));
+    }
+
+    private static void writeIndex(PartitionIndex index, ByteWriter out) {
+        out.putVarLong(index.index());
+        switch (index) {
+            case PartitionIndex.Own own -> {
+                out.putByte(own.constraint().ordinal());
+                out.putVarInt(own.boundConjuncts());
+            }
+            case PartitionIndex.Inherited inherited -> {
+                out.putByte(INHERITED);
+                out.putVarLong(inherited.oid());
+                out.putString(inherited.name());
+            }
+        }
+    }
+
+    private static PartitionIndex readIndex(ByteReader in) {
+        long index = in.getVarLong();
+        int kind = in.getByte();
+        if (kind < 0 || kind > INHERITED) {
+            throw new CorruptBytes("partition index " + kind);
+        }
+        return kind == INHERITED
+                ? new PartitionIndex.Inherited(index, in.getVarLong(), in.getString())
+                : new PartitionIndex.Own(
+                        index, in.getVarInt(), PartitionIndex.Constraint.values()[kind]);
     }
 
     private static void writeBound(Bound bound, ByteWriter out) {

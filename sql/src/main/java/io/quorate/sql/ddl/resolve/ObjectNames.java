@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.resolve;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.DefaultNames;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.QualifiedName;
 import java.util.Set;
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Names of new objects: where a written one goes, and the ones PostgreSQL makes up.
 public final class ObjectNames {
-    private static final int NAME_BYTES_MAX = 63;
 
     private final Schema schema;
     private final Set<String> given = new TreeSet<>();
@@ -37,28 +37,23 @@ public final class ObjectNames {
 
     /// `table_column_label`, shortened to fit and numbered where it is taken.
     public String choose(String inSchema, String table, String columns, String label) {
-        for (int attempt = 0; ; attempt++) {
-            String suffix = attempt == 0 ? label : label + attempt;
-            String name = compose(table, columns, suffix);
-            if (!schema.isTaken(inSchema, name) && given.add(name)) {
-                return name;
-            }
-        }
+        return DefaultNames.choose(
+                table, columns, label, name -> !schema.isTaken(inSchema, name) && given.add(name));
     }
 
     /// As [#choose] for a constraint without an index, which shares its name with other constraints
     /// only.
     public String chooseConstraint(String inSchema, String table, String columns, String label) {
-        for (int attempt = 0; ; attempt++) {
-            String name = compose(table, columns, attempt == 0 ? label : label + attempt);
-            boolean taken =
-                    schema.tables().stream()
-                            .anyMatch(each ->
-                                    each.schema().equals(inSchema) && each.hasConstraint(name));
-            if (!taken && given.add(name)) {
-                return name;
-            }
-        }
+        return DefaultNames.choose(
+                table,
+                columns,
+                label,
+                name ->
+                        schema.tables().stream()
+                                        .noneMatch(each ->
+                                                each.schema().equals(inSchema)
+                                                        && each.hasConstraint(name))
+                                && given.add(name));
     }
 
     /// Takes a written name, 42P07 where it is taken.
@@ -68,19 +63,5 @@ public final class ObjectNames {
                     ErrorCode.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
         }
         return name;
-    }
-
-    private static String compose(String table, String columns, String suffix) {
-        String first = table;
-        String second = columns;
-        int overhead = suffix.length() + (second.isEmpty() ? 1 : 2);
-        while (first.length() + second.length() + overhead > NAME_BYTES_MAX) {
-            if (first.length() > second.length()) {
-                first = first.substring(0, first.length() - 1);
-            } else {
-                second = second.substring(0, second.length() - 1);
-            }
-        }
-        return second.isEmpty() ? first + "_" + suffix : first + "_" + second + "_" + suffix;
     }
 }

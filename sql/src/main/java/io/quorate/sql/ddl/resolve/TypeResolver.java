@@ -26,7 +26,7 @@ public final class TypeResolver {
                 parts.size() == 1 && TypeNames.resolve(parts.getFirst(), List.of()) != null;
         return builtIn
                 ? null
-                : schema.findType(
+                : schema.findTypeOrRowType(
                         ObjectNames.schemaOf(written.name()), parts.getLast(), searchPath);
     }
 
@@ -35,6 +35,10 @@ public final class TypeResolver {
         TypeDescriptor made = made(written, schema, searchPath);
         if (made == null) {
             return resolve(written);
+        }
+        if (Schema.isTemporary(made.schema())) {
+            throw DdlErrors.unsupported(
+                    "the row type of a temporary table here", written.position());
         }
         if (!written.isArray()) {
             return made.type();

@@ -3,12 +3,10 @@ package io.quorate.sql.ddl.table;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -215,27 +213,9 @@ public final class ConstraintChanges {
 
     /// The views that group by the primary key and select columns that it determines.
     private static List<Derived> groupingByKeyOf(TableDescriptor table, DdlSession session) {
-        Schema schema = session.changes().known();
-        TableDescriptor keyless = table.withPrimary(TableBuilder.hiddenPrimary(1));
-        DefinitionBinder binder =
-                session.definitions()
-                        .against(
-                                schema.catalog()
-                                        .schemaWith(
-                                                schema.databaseOid(),
-                                                schema.objects().with(keyless)));
-        List<Derived> found = new ArrayList<>();
-        for (Derived view : ViewDependencies.readersOf(table.oid(), 0, schema)) {
-            try {
-                binder.query(view.query());
-            } catch (QuorateException error) {
-                if (error.code() != ErrorCode.GROUPING_ERROR) {
-                    throw error;
-                }
-                found.add(view);
-            }
-        }
-        return found;
+        return ViewDependencies.readersOf(table.oid(), 0, session.changes().known()).stream()
+                .filter(view -> session.definitions().reliesOnKey(view.query(), table))
+                .toList();
     }
 
     /// ALTER CONSTRAINT, which only foreign keys have.

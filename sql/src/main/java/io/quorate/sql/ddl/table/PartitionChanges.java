@@ -4,11 +4,13 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Partition;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
@@ -31,8 +33,10 @@ import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes, attaches, detaches and drops partitions. As they are only names for some of a table's rows, making
@@ -144,8 +148,52 @@ public final class PartitionChanges {
                         + columns(now.table())
                         + " FROM "
                         + named(aside));
+        TablePart part =
+                TablePart.of(grown).stream()
+                        .filter(each -> each.oid() == oid)
+                        .findAny()
+                        .orElseThrow();
+        handOver(old, part, changes);
+        ViewDependencies.redirect(old, part, session);
         changes.remove(aside);
         ViewDependencies.redirectPartitions(old, grown, session);
+    }
+
+    /// The partition has a new oid, but the table's owner, privileges and comments.
+    private static void handOver(TableDescriptor old, TablePart part, SchemaTransaction changes) {
+        Schema schema = changes.open();
+        List<Integer> ids = old.visibleColumns().stream().map(ColumnDescriptor::id).toList();
+        RightsDescriptor rights = schema.rights(old.oid());
+        if (rights != null) {
+            List<RightsDescriptor.Grant> grants = rights.grants();
+            changes.put(
+                    new RightsDescriptor(
+                            part.oid(),
+                            rights.owner(),
+                            grants == null
+                                    ? null
+                                    : grants.stream()
+                                            .map(each ->
+                                                    new RightsDescriptor.Grant(
+                                                            each.grantee(),
+                                                            each.grantor(),
+                                                            ids.indexOf(each.column()) + 1,
+                                                            each.rights(),
+                                                            each.grantable()))
+                                            .toList()));
+        }
+        schema.comments()
+                .forEach((target, text) -> {
+                    if (target.classOid() == CommentTarget.RELATION
+                            && target.objectOid() == old.oid()) {
+                        changes.comment(
+                                new CommentTarget(
+                                        CommentTarget.RELATION,
+                                        part.oid(),
+                                        ids.indexOf(target.subId()) + 1),
+                                text);
+                    }
+                });
     }
 
     /// ALTER TABLE … DETACH PARTITION: its rows move into a table of their own.
@@ -206,16 +254,17 @@ public final class PartitionChanges {
     public void drop(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         TableDescriptor table = without(part, session);
+        session.changes()
+                .put(
+                        PartitionIndexes.without(
+                                table, PartitionIndexes.ownOf(Stream.of(part.partition()))));
         session.change("DELETE FROM " + named(table) + " WHERE " + part.condition());
     }
 
     /// An index on a partition is one of its table over the rows that are in it.
-    public static TableStatement.CreateIndex ofTable(
+    static TableStatement.CreateIndex ofTable(
             TableStatement.CreateIndex statement, TablePart part) {
-        if (part.partition().parts() != null && statement.unique()) {
-            throw DdlErrors.unsupported(
-                    "a unique index on a partition that is parted itself", statement.position());
-        }
+
         Expression fits = Parser.parseExpression(part.condition());
         Expression where = statement.where();
         String schema = part.table().schema();
@@ -249,8 +298,14 @@ public final class PartitionChanges {
     /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
     /// one of its own in PostgreSQL.
     public static void checkKeys(TableDescriptor table) {
+        Partitioning parts = table.partitioning();
+        Set<Long> ofPartitions =
+                parts == null ? Set.of() : PartitionIndexes.ownOf(parts.partitions().stream());
         table.indexes().stream()
-                .filter(index -> index.unique() && !index.columnIds().isEmpty())
+                .filter(index ->
+                        index.unique()
+                                && !index.columnIds().isEmpty()
+                                && !ofPartitions.contains(index.oid()))
                 .forEach(index -> {
                     List<String> names = new ArrayList<>();
                     for (int position : table.positionsOf(index)) {
@@ -261,9 +316,13 @@ public final class PartitionChanges {
     }
 
     public static void checkKey(TableDescriptor table, String kind, List<String> columns) {
+        checkKey(table.partitioning(), kind, columns);
+    }
+
+    static void checkKey(@Nullable Partitioning parts, String kind, List<String> columns) {
         List<Partitioning> open = new ArrayList<>();
-        if (table.partitioning() != null) {
-            open.add(table.partitioning());
+        if (parts != null) {
+            open.add(parts);
         }
         while (!open.isEmpty()) {
             Partitioning next = open.removeLast();
@@ -394,10 +453,10 @@ public final class PartitionChanges {
         Schema schema = session.changes().known();
         if (conditions.size() > parent.checks().size()
                 || !hasKeysOf(table, parent)
-                || !schema.referencesTo(table).isEmpty()
-                || !ViewDependencies.readersOf(table.oid(), 0, schema).isEmpty()) {
+                || !schema.referencesTo(table).isEmpty()) {
             throw DdlErrors.unsupported(
-                    "attaching a table with constraints of its own, or that others need", 0);
+                    "attaching a table with constraints of its own, or that a foreign key refers to",
+                    0);
         }
     }
 

@@ -185,7 +185,7 @@ public final class TypeAlterations {
         }
     }
 
-    private static void refuseStored(TypeDescriptor type, DdlSession session) {
+    static void refuseStored(TypeDescriptor type, DdlSession session) {
         for (TableDescriptor table : session.changes().known().tables()) {
             for (ColumnDescriptor column : table.columns()) {
                 if (!substituted(column.type(), type.type(), SqlType.RECORD)
@@ -206,6 +206,12 @@ public final class TypeAlterations {
 
     /// Puts a type, and everything that is of it, in the place of the one with the same oid.
     private static void replace(TypeDescriptor changed, DdlSession session) {
+        updateUsers(changed, session);
+        session.changes().put(changed);
+    }
+
+    /// Descriptors hold copies of the types that they use.
+    static void updateUsers(TypeDescriptor changed, DdlSession session) {
         SchemaTransaction changes = session.changes();
         SqlType type = changed.type();
         List<TableDescriptor> users = new ArrayList<>();
@@ -222,7 +228,6 @@ public final class TypeAlterations {
         }
         changes.takeOver(users);
         if (changed instanceof TypeDescriptor.DomainType) {
-            changes.put(changed);
             return;
         }
         for (TableDescriptor user : users) {
@@ -254,7 +259,6 @@ public final class TypeAlterations {
                 }
             }
         }
-        changes.put(changed);
     }
 
     /// A type with another one in the place of `part`, be it the type itself, its elements or a field's.

@@ -64,6 +64,7 @@ public final class CatalogCalls {
                     "pg_get_function_sqlbody",
                     "pg_get_functiondef",
                     "pg_get_keywords",
+                    "pg_get_partition_constraintdef",
                     "pg_get_partkeydef",
                     "pg_get_ruledef",
                     "pg_get_ruledef_ext",
@@ -103,6 +104,7 @@ public final class CatalogCalls {
         registry.function("pg_encoding_max_length", (c, a) -> UTF8_BYTES_MAX);
         registry.function("nameconcatoid", (c, a) -> nameWithOid(textAt(a, 0), longAt(a, 1)));
         registry.function("oidvectortypes", (c, a) -> typeNames(c, arrayAt(a, 0)));
+        registry.function("pg_options_to_table", (c, a) -> options(arrayAt(a, 0)));
         registry.function("_pg_expandarray", (c, a) -> expanded(arrayAt(a, 0)));
     }
 
@@ -144,6 +146,21 @@ public final class CatalogCalls {
                     List.of(
                             new TypedDatum(SqlType.INT2, array.get(i)),
                             new TypedDatum(SqlType.INT4, i + 1L)));
+        }
+        return rows.iterator();
+    }
+
+    /// Records of name and value, from texts such as `fillfactor=70`.
+    private static Iterator<?> options(SqlArray options) {
+        List<List<TypedDatum>> rows = new ArrayList<>();
+        for (Object option : options.toArray()) {
+            if (option instanceof String text) {
+                String[] parts = text.split("=", 2);
+                rows.add(
+                        List.of(
+                                new TypedDatum(SqlType.TEXT, parts[0]),
+                                new TypedDatum(SqlType.TEXT, parts.length == 2 ? parts[1] : null)));
+            }
         }
         return rows.iterator();
     }

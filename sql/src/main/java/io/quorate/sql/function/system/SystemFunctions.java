@@ -15,6 +15,7 @@ import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
 import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -151,6 +152,10 @@ public final class SystemFunctions {
                     SqlType type = c.catalog().typeByOid(intAt(a, 0));
                     if (type == null) {
                         return longAt(a, 0) == 0 ? "-" : "???";
+                    }
+                    if (Types.byOid(type.oid()) == null) {
+                        // A user's type, qualified as the search path requires.
+                        return c.format().names().nameOf(SqlType.REGTYPE, longAt(a, 0));
                     }
                     if (a[1] == null && type.sameTypeAs(SqlType.BPCHAR)) {
                         return "character";

@@ -4,6 +4,7 @@ import static io.quorate.sql.system.view.Oids.INFORMATION_SCHEMA;
 
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -37,6 +38,10 @@ public final class InformationColumns {
 
     public void register(Contents contents) {
         contents.ofDefinitions(INFORMATION_SCHEMA, "columns", this::columns);
+        contents.ofDefinitions(INFORMATION_SCHEMA, "domains", InformationColumns::domains);
+        contents.ofSchema(INFORMATION_SCHEMA, "attributes", InformationColumns::attributes);
+        contents.ofSchema(
+                INFORMATION_SCHEMA, "column_domain_usage", InformationColumns::domainColumns);
     }
 
     private void columns(Schema schema, Definitions definitions, RowSet rows) {
@@ -51,12 +56,16 @@ public final class InformationColumns {
         for (ViewDescriptor view : schema.views()) {
             int number = 0;
             for (ViewColumn column : view.columns()) {
-                column(rows, view.schema(), view.name(), ++number, column)
+                setType(
+                                column(rows, view.schema(), view.name(), ++number, column),
+                                schema,
+                                column.type(),
+                                "udt")
                         .setYesNo("is_identity", false)
                         .setYesNo("is_updatable", column.updatable());
             }
         }
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             if (table.query() != null) {
                 continue;
             }
@@ -64,7 +73,8 @@ public final class InformationColumns {
                 RowSet.Row row =
                         column(rows, table.schema(), table.name(), column.id(), column)
                                 .setYesNo("is_updatable", true);
-                setType(row, schema, column);
+                setType(row, schema, column.type(), "udt");
+                setDomain(row, schema.type(column.domain()));
                 if (column.isGenerated()) {
                     row.setYesNo("is_identity", false)
                             .set("is_generated", "ALWAYS")
@@ -94,13 +104,7 @@ public final class InformationColumns {
                         .set("column_name", column.name())
                         .set("ordinal_position", number)
                         .setYesNo("is_nullable", !column.notNull())
-                        .set(
-                                "data_type",
-                                type.isArray()
-                                        ? "ARRAY"
-                                        : type.withTypmod(-1)
-                                                .format()
-                                                .replace("bpchar", "character"))
+                        .set("data_type", dataType(type))
                         .setDatabase("udt_catalog")
                         .set("udt_schema", Schema.PG_CATALOG)
                         .set("udt_name", type.name())
@@ -113,21 +117,82 @@ public final class InformationColumns {
     }
 
     /// What is said of columns of users' types.
-    private void setType(RowSet.Row row, Schema schema, ColumnDescriptor column) {
-        TypeDescriptor domain = schema.type(column.domain());
-        TypeDescriptor made = schema.type(column.type().oid());
-        TypeDescriptor element = schema.typeOfElements(column.type().oid());
+    private static void domains(Schema schema, Definitions definitions, RowSet rows) {
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                RowSet.Row row =
+                        rows.row()
+                                .set(
+                                        "domain_default",
+                                        definitions.expression(domain.defaultSql(), null, false))
+                                .set("dtd_identifier", "1");
+                setDomain(row, domain);
+                setSizes(setType(row, schema, domain.type(), "udt"), domain.type());
+            }
+        }
+    }
+
+    private static void attributes(Schema schema, RowSet rows) {
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.CompositeType composite) {
+                for (SqlType.Field field : composite.fields()) {
+                    RowSet.Row row =
+                            rows.row()
+                                    .setDatabase("udt_catalog")
+                                    .set("udt_schema", type.schema())
+                                    .set("udt_name", type.name())
+                                    .set("attribute_name", field.name())
+                                    .set("ordinal_position", field.number())
+                                    .setYesNo("is_nullable", true)
+                                    .set("dtd_identifier", Integer.toString(field.number()))
+                                    .setYesNo("is_derived_reference_attribute", false);
+                    setSizes(setType(row, schema, field.type(), "attribute_udt"), field.type());
+                }
+            }
+        }
+    }
+
+    private static void domainColumns(Schema schema, RowSet rows) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
+            for (ColumnDescriptor column : table.visibleColumns()) {
+                if (column.domain() != 0) {
+                    setDomain(
+                            rows.row()
+                                    .setDatabase("table_catalog")
+                                    .set("table_schema", table.schema())
+                                    .set("table_name", table.name())
+                                    .set("column_name", column.name()),
+                            schema.type(column.domain()));
+                }
+            }
+        }
+    }
+
+    private static void setDomain(RowSet.Row row, @Nullable TypeDescriptor domain) {
         if (domain != null) {
             row.setDatabase("domain_catalog")
                     .set("domain_schema", domain.schema())
                     .set("domain_name", domain.name());
         }
-        if (made != null) {
-            row.set("data_type", "USER-DEFINED").set("udt_schema", made.schema());
+    }
+
+    /// @param prefix of the columns that name the type
+    private static RowSet.Row setType(RowSet.Row row, Schema schema, SqlType type, String prefix) {
+        TypeDescriptor element = schema.typeOfElements(type.oid());
+        TypeDescriptor made = element == null ? schema.typeOrRowType(type.oid()) : element;
+        return row.set(
+                        "data_type",
+                        made != null && element == null ? "USER-DEFINED" : dataType(type))
+                .setDatabase(prefix + "_catalog")
+                .set(prefix + "_schema", made == null ? Schema.PG_CATALOG : made.schema())
+                .set(prefix + "_name", type.name());
+    }
+
+    private static String dataType(SqlType type) {
+        if (type.isArray()) {
+            return "ARRAY";
         }
-        if (element != null) {
-            row.set("udt_schema", element.schema());
-        }
+        return type.sameTypeAs(SqlType.BPCHAR) ? "character" : type.withTypmod(-1).format();
     }
 
     /// Lengths and precisions as far as the type has them.

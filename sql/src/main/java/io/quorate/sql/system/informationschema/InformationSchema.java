@@ -7,11 +7,15 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.pgcatalog.ClassFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
@@ -19,7 +23,10 @@ import io.quorate.sql.system.pgcatalog.IndexFamily;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /// information_schema: tables, schemas, sequences and constraints. Columns are [InformationColumns]'.
 public final class InformationSchema {
@@ -44,6 +51,9 @@ public final class InformationSchema {
         contents.ofSchema(INFORMATION_SCHEMA, "referential_constraints", this::references);
         contents.ofSchema(INFORMATION_SCHEMA, "constraint_column_usage", this::constraintColumns);
         contents.ofSchema(INFORMATION_SCHEMA, "constraint_table_usage", this::constraintTables);
+        contents.ofSchema(INFORMATION_SCHEMA, "domain_constraints", this::domainConstraints);
+        contents.ofSchema(INFORMATION_SCHEMA, "view_table_usage", InformationSchema::viewTables);
+        contents.ofSchema(INFORMATION_SCHEMA, "view_column_usage", InformationSchema::viewColumns);
         contents.ofSchema(
                 INFORMATION_SCHEMA,
                 "information_schema_catalog_name",
@@ -61,7 +71,7 @@ public final class InformationSchema {
                     .set("table_type", shape.table() ? "BASE TABLE" : "VIEW")
                     .setYesNo("is_insertable_into", false);
         }
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             if (table.query() != null) {
                 continue;
             }
@@ -69,11 +79,7 @@ public final class InformationSchema {
                     .set("table_type", typeOf(table.schema(), "BASE TABLE"))
                     .setYesNo("is_insertable_into", true);
         }
-        for (TablePart part : schema.parts()) {
-            table(rows, part.schema(), part.name())
-                    .set("table_type", typeOf(part.schema(), "BASE TABLE"))
-                    .setYesNo("is_insertable_into", true);
-        }
+
         for (ViewDescriptor view : schema.views()) {
             table(rows, view.schema(), view.name())
                     .set("table_type", typeOf(view.schema(), "VIEW"))
@@ -123,7 +129,8 @@ public final class InformationSchema {
     }
 
     private void schemata(Schema schema, RowSet rows) {
-        for (String name : Oids.schemas(schema).keySet()) {
+        for (String name : Oids.listedSchemas(schema).keySet()) {
+
             rows.row()
                     .setDatabase("catalog_name")
                     .set("schema_name", name)
@@ -133,6 +140,10 @@ public final class InformationSchema {
 
     private void sequences(Schema schema, RowSet rows) {
         for (SequenceDescriptor sequence : schema.sequences()) {
+            TableDescriptor owner = schema.table(sequence.ownerTable());
+            if (owner != null && sequence.isIdentityOf(owner)) {
+                continue;
+            }
             rows.row()
                     .setDatabase("sequence_catalog")
                     .set("sequence_schema", sequence.schema())
@@ -150,7 +161,7 @@ public final class InformationSchema {
     }
 
     private void tableConstraints(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null) {
@@ -211,8 +222,90 @@ public final class InformationSchema {
                 + "_not_null";
     }
 
+    private void domainConstraints(Schema schema, RowSet rows) {
+        forDomainChecks(
+                schema,
+                rows,
+                (domain, check, row) ->
+                        row.setDatabase("domain_catalog")
+                                .set("domain_schema", domain.schema())
+                                .set("domain_name", domain.name())
+                                .setYesNo("is_deferrable", false)
+                                .setYesNo("initially_deferred", false));
+    }
+
+    private interface DomainCheckRow {
+        void fill(TypeDescriptor domain, CheckDescriptor check, RowSet.Row row);
+    }
+
+    private static void forDomainChecks(Schema schema, RowSet rows, DomainCheckRow rest) {
+        for (TypeDescriptor type : schema.types()) {
+            if (type instanceof TypeDescriptor.DomainType domain) {
+                for (CheckDescriptor check : domain.checks()) {
+                    rest.fill(
+                            domain,
+                            check,
+                            rows.row()
+                                    .setDatabase("constraint_catalog")
+                                    .set("constraint_schema", domain.schema())
+                                    .set("constraint_name", check.name()));
+                }
+            }
+        }
+    }
+
+    private static void viewTables(Schema schema, RowSet rows) {
+        for (ViewDescriptor view : schema.views()) {
+            view.query().sources().stream()
+                    .map(StoredQuery.Source::oid)
+                    .distinct()
+                    .map(schema::relation)
+                    .filter(Objects::nonNull)
+                    .forEach(table -> usage(rows, view, table));
+        }
+    }
+
+    private static void viewColumns(Schema schema, RowSet rows) {
+        for (ViewDescriptor view : schema.views()) {
+            Set<List<Object>> seen = new HashSet<>();
+            for (StoredQuery.Source source : view.query().sources()) {
+                Relation table = schema.relation(source.oid());
+                if (table == null || !Sources.exist(view.query(), schema)) {
+                    continue;
+                }
+                int[] positions = Sources.positions(source, table);
+                for (int i = 0; i < positions.length; i++) {
+                    if (source.columns().get(i).used()
+                            && seen.add(List.of(table.oid(), positions[i]))) {
+                        usage(rows, view, table)
+                                .set("column_name", table.columns().get(positions[i]).name());
+                    }
+                }
+            }
+        }
+    }
+
+    private static RowSet.Row usage(RowSet rows, ViewDescriptor view, Relation table) {
+        return rows.row()
+                .setDatabase("view_catalog")
+                .set("view_schema", view.schema())
+                .set("view_name", view.name())
+                .setDatabase("table_catalog")
+                .set("table_schema", table.schema())
+                .set("table_name", table.name());
+    }
+
     private void checkConstraints(Schema schema, Definitions definitions, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        forDomainChecks(
+                schema,
+                rows,
+                (_, check, row) ->
+                        row.set(
+                                "check_clause",
+                                "("
+                                        + definitions.expression(check.expressionSql(), null, false)
+                                        + ")"));
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (CheckDescriptor check : table.checks()) {
                 constraint(rows, table, check.name())
                         .set(
@@ -232,7 +325,7 @@ public final class InformationSchema {
     }
 
     private void keyColumns(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null) {
@@ -266,7 +359,7 @@ public final class InformationSchema {
     }
 
     private void references(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
                 TableDescriptor referenced = schema.table(key.referencedTable());
                 IndexDescriptor index =
@@ -286,7 +379,7 @@ public final class InformationSchema {
     }
 
     private void constraintColumns(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null) {
@@ -331,7 +424,7 @@ public final class InformationSchema {
     }
 
     private void constraintTables(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = IndexFamily.constraintName(index);
                 if (name != null) {

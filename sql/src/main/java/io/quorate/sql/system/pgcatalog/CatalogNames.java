@@ -11,6 +11,7 @@ import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -80,15 +81,21 @@ public record CatalogNames(
 
     private @Nullable String typeName(long oid) {
         TypeDescriptor element = schema().typeOfElements(oid);
-        TypeDescriptor made = element == null ? schema().type(oid) : element;
+        TypeDescriptor made = element == null ? schema().typeOrRowType(oid) : element;
         if (made == null) {
             return ObjectNames.NONE.nameOf(SqlType.REGTYPE, oid);
         }
-        boolean visible = schema().findType(null, made.name(), searchPath) == made;
+        boolean visible = isVisible(made);
         return (visible
                         ? Identifiers.quote(made.name())
                         : Identifiers.quote(List.of(made.schema(), made.name())))
                 + (element == null ? "" : "[]");
+    }
+
+    /// Whether its bare name stands for the type.
+    public boolean isVisible(TypeDescriptor type) {
+        TypeDescriptor found = schema().findTypeOrRowType(null, type.name(), searchPath);
+        return found != null && found.oid() == type.oid() && Types.byName(type.name()) == null;
     }
 
     private @Nullable Long typeOid(String name) {
@@ -99,7 +106,7 @@ public record CatalogNames(
         boolean isArray = name.strip().endsWith("[]");
         List<String> parts = parts(isArray ? name.substring(0, name.lastIndexOf("[]")) : name);
         TypeDescriptor made =
-                schema().findType(
+                schema().findTypeOrRowType(
                                 parts.size() < 2 ? null : parts.get(parts.size() - 2),
                                 parts.getLast(),
                                 searchPath);

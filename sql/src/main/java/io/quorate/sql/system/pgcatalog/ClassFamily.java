@@ -3,6 +3,8 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
+import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -18,7 +20,9 @@ import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 
 /// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
 /// what was said about them.
@@ -55,47 +59,18 @@ public final class ClassFamily {
                     .set("relhasrules", !shape.table())
                     .set("relreplident", "n");
         }
-        for (TableDescriptor table : schema.tables()) {
-            relation(
-                            schema,
-                            rows,
-                            table.oid(),
-                            table.schema(),
-                            table.name(),
-                            table.query() != null ? "m" : table.partitioning() != null ? "p" : "r")
-                    .set("relam", Oids.HEAP)
-                    .set("reltuples", rows(table))
-                    .set("relhasrules", table.query() != null)
-                    .set("relispopulated", table.query() == null || table.query().populated())
-                    .set("relnatts", table.nextColumnId() - 1)
-                    .set(
-                            "reloptions",
-                            table.replicas() == 0
-                                    ? null
-                                    : SqlArray.of(
-                                            SqlType.TEXT, List.of("replicas=" + table.replicas())))
-                    .set("relchecks", table.checks().size())
-                    .set("relhasindex", !visibleIndexes(table).isEmpty())
-                    .set("relhastriggers", hasForeignKeys(schema, table))
-                    .set("relreplident", "d");
-            for (IndexDescriptor index : visibleIndexes(table)) {
-                relation(schema, rows, index.oid(), table.schema(), index.name(), "i")
-                        .set("relam", Oids.BTREE)
-                        .set("relnatts", table.columnsOf(index).size())
-                        .set("relreplident", "n");
-            }
-        }
-        for (TablePart part : schema.parts()) {
-            boolean parted = part.partition().parts() != null;
-            relation(schema, rows, part.oid(), part.schema(), part.name(), parted ? "p" : "r")
-                    .set("relam", parted ? 0 : Oids.HEAP)
-                    .set("relnatts", part.columns().size())
-                    .set("relispartition", true)
-                    .set("relpartbound", PartitionFamily.storedBound(part))
-                    .set("relreplident", "d");
-        }
+        ListedTable.all(schema).forEach(listed -> table(schema, listed, rows));
         for (ViewDescriptor view : schema.views()) {
             relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
+                    .set(
+                            "reloptions",
+                            view.checkOption() == ViewDescriptor.CheckOption.NONE
+                                    ? null
+                                    : option(
+                                            "check_option="
+                                                    + view.checkOption()
+                                                            .name()
+                                                            .toLowerCase(Locale.ROOT)))
                     .set("relnatts", view.columns().size())
                     .set("relhasrules", true)
                     .set("relreplident", "n");
@@ -103,6 +78,7 @@ public final class ClassFamily {
         for (TypeDescriptor type : schema.types()) {
             if (type instanceof TypeDescriptor.CompositeType made) {
                 relation(schema, rows, made.relationOid(), made.schema(), made.name(), "c")
+                        .set("relowner", RoleFamily.owner(schema, made.oid()))
                         .set("relnatts", made.fields().size())
                         .set("reltype", made.oid())
                         .set("relfilenode", 0)
@@ -114,6 +90,55 @@ public final class ClassFamily {
                     .set("relnatts", SequenceDescriptor.COLUMNS.size())
                     .set("relreplident", "n");
         }
+    }
+
+    private void table(Schema schema, ListedTable listed, RowSet rows) {
+        TableDescriptor table = listed.table();
+        TablePart part = listed.part();
+        Partitioning parts = table.partitioning();
+        boolean hasChildren = parts != null && !parts.partitions().isEmpty();
+        relation(
+                        schema,
+                        rows,
+                        table.oid(),
+                        table.schema(),
+                        table.name(),
+                        table.query() != null ? "m" : parts != null ? "p" : "r")
+                .set("reltype", part == null ? table.oid() : 0)
+                .set("relam", parts == null ? Oids.HEAP : 0)
+                .set("reltuples", rows(table))
+                .set("relhasrules", table.query() != null)
+                .set("relispopulated", table.query() == null || table.query().populated())
+                .set("relnatts", table.nextColumnId() - 1)
+                .set(
+                        "reloptions",
+                        table.replicas() == 0 ? null : option("replicas=" + table.replicas()))
+                .set("relchecks", table.checks().size())
+                .set("relhasindex", !visibleIndexes(table).isEmpty())
+                .set("relhastriggers", hasForeignKeys(schema, part == null ? table : part.table()))
+                .set("relhassubclass", hasChildren)
+                .set("relispartition", part != null)
+                .set("relpartbound", part == null ? null : PartitionFamily.storedBound(part))
+                .set("relreplident", "d");
+        for (IndexDescriptor index : visibleIndexes(table)) {
+            relation(
+                            schema,
+                            rows,
+                            index.oid(),
+                            table.schema(),
+                            index.name(),
+                            parts == null ? "i" : "I")
+                    .set("relowner", RoleFamily.owner(schema, table.oid()))
+                    .set("relam", Oids.BTREE)
+                    .set("relnatts", table.columnsOf(index).size())
+                    .set("relhassubclass", hasChildren)
+                    .set("relispartition", listed.origins().containsKey(index.oid()))
+                    .set("relreplident", "n");
+        }
+    }
+
+    private static SqlArray option(String text) {
+        return SqlArray.of(SqlType.TEXT, List.of(text));
     }
 
     /// PostgreSQL keeps foreign keys by triggers on both tables; clients look for them where this says
@@ -152,9 +177,14 @@ public final class ClassFamily {
         for (Shape shape : systemRelations) {
             columns(rows, shape.oid(), shape.columns());
         }
-        for (TableDescriptor table : schema.tables()) {
+        for (ListedTable listed : ListedTable.all(schema)) {
+            TableDescriptor table = listed.table();
+            droppedColumns(rows, table);
             for (ColumnDescriptor column : table.visibleColumns()) {
                 column(rows, table.oid(), column.id(), column)
+                        .set("attislocal", listed.part() == null)
+                        .set("attinhcount", listed.part() == null ? 0 : 1)
+                        .set("atttypmod", column.domain() == 0 ? column.type().typmod() : -1)
                         .set("attacl", roles.rights(schema, table.oid(), column.id()))
                         .set("atthasdef", hasDefault(column))
                         .set("attndims", column.dimensions())
@@ -169,9 +199,7 @@ public final class ClassFamily {
                 indexColumns(rows, table, index);
             }
         }
-        for (TablePart part : schema.parts()) {
-            columns(rows, part.oid(), part.columns());
-        }
+
         for (ViewDescriptor view : schema.views()) {
             columns(rows, view.oid(), view.columns());
         }
@@ -188,6 +216,19 @@ public final class ClassFamily {
         }
         for (SequenceDescriptor sequence : schema.sequences()) {
             columns(rows, sequence.oid(), SequenceDescriptor.COLUMNS);
+        }
+    }
+
+    /// pg_dump requires the numbers of a table's columns to have no gaps.
+    private void droppedColumns(RowSet rows, TableDescriptor table) {
+        BitSet used = new BitSet();
+        table.visibleColumns().forEach(column -> used.set(column.id()));
+        for (int id = used.nextClearBit(1); id < used.length(); id = used.nextClearBit(id + 1)) {
+            String name = "........pg.dropped." + id + "........";
+            column(rows, table.oid(), id, new ViewColumn(name, SqlType.INT4, false))
+                    .set("atttypid", 0)
+                    .set("attstattarget", 0)
+                    .set("attisdropped", true);
         }
     }
 
@@ -230,7 +271,7 @@ public final class ClassFamily {
     }
 
     private static void defaults(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (ColumnDescriptor column : table.visibleColumns()) {
                 if (hasDefault(column)) {
                     rows.row()

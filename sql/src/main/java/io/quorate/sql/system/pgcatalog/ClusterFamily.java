@@ -47,7 +47,7 @@ public final class ClusterFamily {
     }
 
     private void namespaces(Schema schema, RowSet rows) {
-        Oids.schemas(schema)
+        Oids.listedSchemas(schema)
                 .forEach((name, oid) ->
                         rows.row()
                                 .set("oid", oid)

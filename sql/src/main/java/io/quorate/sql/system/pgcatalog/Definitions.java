@@ -9,7 +9,6 @@ import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.IndexDescriptor;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -52,7 +51,7 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                 + (found.part().isDistinct() ? "UNIQUE " : "")
                 + "INDEX "
                 + Identifiers.quote(found.part().name())
-                + " ON "
+                + (found.table().partitioning() != null && !pretty ? " ON ONLY " : " ON ")
                 + tableName(found.table(), pretty)
                 + " USING btree ("
                 + IntStream.range(0, found.part().orders().size())
@@ -104,6 +103,17 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
             }
         }
         return null;
+    }
+
+    /// The rule that makes a view, which has the view's oid.
+    public @Nullable String rule(long oid, boolean pretty) {
+        String query = view(oid, pretty);
+        return query == null
+                ? null
+                : "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO "
+                        + names.relationName(oid)
+                        + " DO INSTEAD "
+                        + query;
     }
 
     /// A constraint: a check or foreign key by its own oid, a key by that of its index.
@@ -193,14 +203,12 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
 
     /// A value of a `pg_node_tree` column: a partition bound, or stored expressions separated by commas.
     public @Nullable String nodeTree(String tree, long relationOid, boolean pretty) {
-        Relation relation = names.schema().relation(relationOid);
         if (tree.equals("DEFAULT") || tree.startsWith("FOR VALUES ")) {
-            return relation instanceof TablePart part ? PartitionFamily.bound(part, this) : tree;
+            return names.schema().relation(relationOid) instanceof TablePart part
+                    ? PartitionFamily.bound(part, this)
+                    : tree;
         }
-        TableDescriptor table =
-                relation instanceof TablePart part
-                        ? part.table()
-                        : names.schema().table(relationOid);
+        TableDescriptor table = names.objects().table(relationOid);
         List<@Nullable String> shown = new ArrayList<>();
         for (Expression each :
                 ((Compound.Row) Parser.parseExpression("ROW(" + tree + ")")).elements()) {

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -49,7 +50,7 @@ public final class IndexFamily {
     }
 
     private void indexes(Schema schema, RowSet rows) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 List<ColumnDescriptor> columns = columns(table, index);
                 List<ColumnDescriptor> all = table.columnsOf(index);
@@ -172,11 +173,12 @@ public final class IndexFamily {
                 }
             }
         }
-        for (TableDescriptor table : schema.tables()) {
+        for (ListedTable listed : ListedTable.all(schema)) {
+            TableDescriptor table = listed.table();
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 String name = constraintName(index);
                 if (name != null) {
-                    constraint(schema, rows, table, index.oid(), name, index.primary() ? "p" : "u")
+                    constraint(schema, rows, listed, index.oid(), name, index.primary() ? "p" : "u")
                             .set("conindid", index.oid())
                             .set("condeferrable", index.deferral().isDeferrable())
                             .set("condeferred", index.deferral() == Deferral.INITIALLY_DEFERRED)
@@ -185,21 +187,21 @@ public final class IndexFamily {
                 }
             }
             for (CheckDescriptor check : table.checks()) {
-                constraint(schema, rows, table, check.oid(), check.name(), "c")
+                constraint(schema, rows, listed, check.oid(), check.name(), "c")
                         .set("conkey", numbers(mentioned(table, check)))
                         .set("convalidated", check.validated())
                         .set("conbin", check.expressionSql());
             }
             for (ForeignKeyDescriptor key : table.foreignKeys()) {
-                foreignKey(schema, rows, table, key);
+                foreignKey(schema, rows, listed, key);
             }
         }
     }
 
     private static void foreignKey(
-            Schema schema, RowSet rows, TableDescriptor table, ForeignKeyDescriptor key) {
+            Schema schema, RowSet rows, ListedTable listed, ForeignKeyDescriptor key) {
         RowSet.Row row =
-                constraint(schema, rows, table, key.oid(), key.name(), "f")
+                constraint(schema, rows, listed, key.oid(), key.name(), "f")
                         .set("convalidated", key.validated())
                         .set("conindid", key.referencedIndex())
                         .set("confrelid", key.referencedTable())
@@ -229,9 +231,14 @@ public final class IndexFamily {
     }
 
     private static RowSet.Row constraint(
-            Schema schema, RowSet rows, TableDescriptor table, long oid, String name, String type) {
+            Schema schema, RowSet rows, ListedTable listed, long oid, String name, String type) {
+        TableDescriptor table = listed.table();
+        ListedTable.Origin origin = listed.origins().get(oid);
         return constraint(rows, Oids.schema(schema, table.schema()), oid, name, type)
-                .set("conrelid", table.oid());
+                .set("conrelid", table.oid())
+                .set("conislocal", origin == null)
+                .set("coninhcount", origin == null ? 0 : 1)
+                .set("conparentid", origin == null || type.equals("c") ? 0 : origin.parent());
     }
 
     private static RowSet.Row constraint(

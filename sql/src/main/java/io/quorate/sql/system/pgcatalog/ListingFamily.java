@@ -4,6 +4,7 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -14,6 +15,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The views of pg_catalog that show by name what its tables hold by oid: pg_tables, pg_views,
 /// pg_indexes, pg_sequences and the lists of statistics.
@@ -53,12 +55,17 @@ public final class ListingFamily {
                 table(rows, shape.schema(), shape.name()).set("hasindexes", false);
             }
         }
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             if (table.query() == null) {
                 table(rows, table.schema(), table.name())
+                        .set("tableowner", owner(schema, table.oid()))
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty());
             }
         }
+    }
+
+    private @Nullable String owner(Schema schema, long oid) {
+        return RoleFamily.name(schema, superuser, RoleFamily.owner(schema, oid));
     }
 
     private RowSet.Row table(RowSet rows, String schemaName, String name) {
@@ -85,7 +92,7 @@ public final class ListingFamily {
             rows.row()
                     .set("schemaname", view.schema())
                     .set("viewname", view.name())
-                    .set("viewowner", superuser)
+                    .set("viewowner", owner(schema, view.oid()))
                     .set("definition", definitions.view(view.oid(), false));
         }
     }
@@ -97,7 +104,7 @@ public final class ListingFamily {
                 rows.row()
                         .set("schemaname", table.schema())
                         .set("matviewname", table.name())
-                        .set("matviewowner", superuser)
+                        .set("matviewowner", owner(schema, table.oid()))
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty())
                         .set("ispopulated", query.populated())
                         .set("definition", definitions.view(table.oid(), false));
@@ -107,7 +114,7 @@ public final class ListingFamily {
 
     private void indexes(Schema schema, Definitions definitions, RowSet rows) {
 
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 rows.row()
                         .set("schemaname", table.schema())
@@ -130,7 +137,7 @@ public final class ListingFamily {
                     .set("last_value", at.called() ? (Long) at.value() : null)
                     .set("schemaname", sequence.schema())
                     .set("sequencename", sequence.name())
-                    .set("sequenceowner", superuser)
+                    .set("sequenceowner", owner(schema, sequence.oid()))
                     .set("data_type", sequence.type().oid())
                     .set("start_value", sequence.start())
                     .set("min_value", sequence.minimum())

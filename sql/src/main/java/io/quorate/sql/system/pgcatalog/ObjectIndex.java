@@ -3,11 +3,11 @@ package io.quorate.sql.system.pgcatalog;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import java.util.ArrayList;
@@ -22,6 +22,7 @@ public final class ObjectIndex {
     private final Schema schema;
     private final Map<Long, Named> byOid = new LinkedHashMap<>();
     private final Map<QualifiedKey, Named> byName = new LinkedHashMap<>();
+    private final Map<Long, TableDescriptor> tables = new LinkedHashMap<>();
     private final Map<Long, OfTable<CheckDescriptor>> checks = new LinkedHashMap<>();
     private final Map<Long, OfTable<ForeignKeyDescriptor>> foreignKeys = new LinkedHashMap<>();
     private final Map<Long, OfTable<IndexDescriptor>> indexes = new LinkedHashMap<>();
@@ -39,7 +40,8 @@ public final class ObjectIndex {
         for (SystemView view : schema.systemViews()) {
             add(view.oid(), view.schema(), view.name());
         }
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : ListedTable.tables(schema)) {
+            tables.put(table.oid(), table);
             add(table.oid(), table.schema(), table.name());
             for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
                 add(index.oid(), table.schema(), index.name());
@@ -52,9 +54,7 @@ public final class ObjectIndex {
                 foreignKeys.put(key.oid(), new OfTable<>(table, key));
             }
         }
-        for (TablePart part : schema.parts()) {
-            add(part.oid(), part.schema(), part.name());
-        }
+
         for (ViewDescriptor view : schema.views()) {
             add(view.oid(), view.schema(), view.name());
         }
@@ -97,6 +97,11 @@ public final class ObjectIndex {
     public boolean isVisible(Named relation, List<String> searchPath) {
         Named found = relation(null, relation.name(), searchPath);
         return found != null && found.oid() == relation.oid();
+    }
+
+    /// A table or partition, as it is [listed][ListedTable].
+    @Nullable TableDescriptor table(long oid) {
+        return tables.get(oid);
     }
 
     @Nullable OfTable<IndexDescriptor> index(long oid) {

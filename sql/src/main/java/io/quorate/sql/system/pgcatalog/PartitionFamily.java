@@ -3,6 +3,8 @@ package io.quorate.sql.system.pgcatalog;
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Limit;
@@ -11,6 +13,7 @@ import io.quorate.sql.catalog.Partitioning.Strategy;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.system.view.RowSet;
@@ -35,13 +38,37 @@ public final class PartitionFamily {
     }
 
     private static void parents(Schema schema, RowSet rows) {
-        for (TablePart part : schema.parts()) {
-            rows.row()
-                    .set("inhrelid", part.oid())
-                    .set("inhparent", part.parent())
-                    .set("inhseqno", 1)
-                    .set("inhdetachpending", false);
+        for (ListedTable listed : ListedTable.all(schema)) {
+            TablePart part = listed.part();
+            if (part != null) {
+                parent(part.oid(), part.parent(), rows);
+            }
+            for (IndexDescriptor index : listed.table().indexes()) {
+                ListedTable.Origin origin = listed.origins().get(index.oid());
+                if (origin != null) {
+                    parent(index.oid(), origin.parent(), rows);
+                }
+            }
         }
+    }
+
+    private static void parent(long child, long parent, RowSet rows) {
+        rows.row()
+                .set("inhrelid", child)
+                .set("inhparent", parent)
+                .set("inhseqno", 1)
+                .set("inhdetachpending", false);
+    }
+
+    /// The condition that the rows of a partition fit; null for what is none, or takes every row.
+    public static @Nullable String constraint(Definitions definitions, long oid) {
+        TablePart part = partOf(definitions.names().schema(), oid);
+        if (part == null || part.condition().equals("true")) {
+            return null;
+        }
+        String bound =
+                definitions.stored().check(Parser.parseExpression(part.condition()), part.table());
+        return definitions.expression(bound, part.table(), false);
     }
 
     private static void partitioned(Schema schema, RowSet rows) {

@@ -2,6 +2,7 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
@@ -10,6 +11,7 @@ import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// pg_type and the collations that its rows refer to.
@@ -34,7 +36,11 @@ public final class TypeFamily {
         for (SqlType type : Types.all()) {
             type(rows, type, types.of(type));
         }
-        for (TypeDescriptor made : schema.types()) {
+        for (TypeDescriptor made :
+                Stream.concat(
+                                schema.types().stream(),
+                                schema.tables().stream().map(TableDescriptor::rowType))
+                        .toList()) {
             long namespace = Oids.schema(schema, made.schema());
             TypeTable.Entry entry = types.of(made.type());
             RowSet.Row row =
@@ -42,6 +48,7 @@ public final class TypeFamily {
                             .set("oid", made.oid())
                             .set("typname", made.name())
                             .set("typnamespace", namespace)
+                            .set("typowner", RoleFamily.owner(schema, made.oid()))
                             .set("typarray", made.arrayOid());
             if (made instanceof TypeDescriptor.DomainType domain) {
                 row.set("typtype", "d")
@@ -64,6 +71,7 @@ public final class TypeFamily {
             if (array != null) {
                 type(rows, array, TypeTable.ofArray(made.oid()))
                         .set("oid", made.arrayOid())
+                        .set("typowner", RoleFamily.owner(schema, made.oid()))
                         .set("typname", "_" + made.name())
                         .set("typnamespace", namespace);
             }

@@ -3,12 +3,21 @@ package io.quorate.sql.system.view;
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The oids of the objects that every database has, PostgreSQL's where it has them.
 public final class Oids {
     public static final long SUPERUSER = 10;
+
+    /// Lower oids are those of built-in objects.
+    public static final long FIRST_ASSIGNED = 16_384;
 
     public static final long PG_CLASS = 1259;
     public static final long PG_CONSTRAINT = 2606;
@@ -24,7 +33,7 @@ public final class Oids {
     public static final long PG_CATALOG = 11;
 
     public static final String INFORMATION_SCHEMA = "information_schema";
-    static final String INTERNAL_SCHEMA = "quorate_internal";
+    private static final String INTERNAL_SCHEMA = "quorate_internal";
 
     private static final Map<String, Long> SCHEMAS =
             Map.of(
@@ -46,6 +55,25 @@ public final class Oids {
     public static Map<String, Long> schemas(Schema schema) {
         Map<String, Long> all = new TreeMap<>(SCHEMAS);
         schema.namespaces().forEach(namespace -> all.put(namespace.name(), namespace.oid()));
+        return all;
+    }
+
+    /// The schemas that catalogs list. Tools would take `quorate_internal` for a user's schema, and
+    /// dump or clean it, so it is left out unless a user has put something there.
+    public static Map<String, Long> listedSchemas(Schema schema) {
+        Map<String, Long> all = schemas(schema);
+        boolean isUsed =
+                Stream.of(
+                                schema.tables().stream().map(TableDescriptor::schema),
+                                schema.parts().stream().map(TablePart::schema),
+                                schema.views().stream().map(ViewDescriptor::schema),
+                                schema.sequences().stream().map(SequenceDescriptor::schema),
+                                schema.types().stream().map(TypeDescriptor::schema))
+                        .flatMap(names -> names)
+                        .anyMatch(INTERNAL_SCHEMA::equals);
+        if (!isUsed) {
+            all.remove(INTERNAL_SCHEMA);
+        }
         return all;
     }
 

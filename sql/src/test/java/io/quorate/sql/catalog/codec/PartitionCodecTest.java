@@ -46,6 +46,6 @@ final class PartitionCodecTest {
                                         2, "other", "t2", new Bound.Default(), List.of(), null)));
         ByteWriter out = new ByteWriter(64);
         PartitionCodec.write(all, out);
-        assertThat(PartitionCodec.read(new ByteReader(out.toSlice()))).isEqualTo(all);
+        assertThat(PartitionCodec.read(new ByteReader(out.toSlice()), 14)).isEqualTo(all);
     }
 }

@@ -1,0 +1,23 @@
+package io.quorate.sql.catalog;
+
+/// How an index of a table appears on one of its partitions, which has no indexes of its own in storage.
+public sealed interface PartitionIndex {
+    /// The oid of the table's index.
+    long index();
+
+    /// The constraint that an index was created for.
+    enum Constraint {
+        NONE,
+        UNIQUE,
+        PRIMARY_KEY
+    }
+
+    /// An index that was created on the partition: a partial index whose predicate begins with the bound.
+    ///
+    /// @param boundConjuncts how many conjuncts of the predicate are the bound's
+    record Own(long index, int boundConjuncts, Constraint constraint) implements PartitionIndex {}
+
+    /// The name and oid that the partition has for an index of a table or partition above it. Without
+    /// this entry they are derived.
+    record Inherited(long index, long oid, String name) implements PartitionIndex {}
+}

@@ -1,0 +1,379 @@
+package io.quorate.sql.ddl.table;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
+import io.quorate.sql.catalog.PartitionIndex;
+import io.quorate.sql.catalog.Partitioning;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.parse.print.Identifiers;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Indexes and key constraints of single partitions, and ALTER INDEX … ATTACH PARTITION.
+///
+/// A dump creates an index on the table, one on each partition, and attaches these. The table's index
+/// covers all rows from the start here, so attaching drops the partition's and keeps only its name.
+public final class PartitionIndexes {
+    private final IndexChanges indexes;
+    private final DdlSession session;
+
+    /// An index with the table or partition that lists it.
+    private record Found(ListedTable owner, IndexDescriptor index) {
+        long storedOid() {
+            return owner.storedOid(index.oid());
+        }
+    }
+
+    public PartitionIndexes(IndexChanges indexes, DdlSession session) {
+        this.indexes = indexes;
+        this.session = session;
+    }
+
+    /// CREATE INDEX on a partition: a partial index of its table.
+    public void create(TableStatement.CreateIndex statement, TablePart part) {
+        create(statement, part, PartitionIndex.Constraint.NONE);
+    }
+
+    private void create(
+            TableStatement.CreateIndex statement,
+            TablePart part,
+            PartitionIndex.Constraint constraint) {
+        if (statement.unique()) {
+            PartitionChanges.checkKey(
+                    part.partition().parts(),
+                    constraint == PartitionIndex.Constraint.PRIMARY_KEY ? "PRIMARY KEY" : "UNIQUE",
+                    statement.elements().stream()
+                            .map(TableStatement.IndexElement::expression)
+                            .flatMap(each ->
+                                    each instanceof Expression.ColumnReference column
+                                            ? Stream.of(column.last())
+                                            : Stream.empty())
+                            .toList());
+        }
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(part.table()));
+        TableDescriptor before = TableChanges.current(changes, part.table());
+        indexes.create(PartitionChanges.ofTable(statement, part), before, session);
+        TableDescriptor table = TableChanges.current(changes, before);
+        IndexDescriptor index =
+                table.secondary().stream()
+                        .filter(each -> before.index(each.oid()) == null)
+                        .findAny()
+                        .orElse(null);
+        if (index == null) {
+            // IF NOT EXISTS found one.
+            return;
+        }
+        if (statement.name() == null) {
+            Schema schema = changes.open();
+            List<String> columns =
+                    table.columnsOf(index).stream().map(ColumnDescriptor::name).toList();
+            IndexDescriptor named =
+                    index.withName(
+                            switch (constraint) {
+                                case PRIMARY_KEY ->
+                                        new ObjectNames(schema)
+                                                .choose(table.schema(), part.name(), "", "pkey");
+                                case UNIQUE, NONE ->
+                                        new ObjectNames(schema)
+                                                .choose(
+                                                        table.schema(),
+                                                        part.name(),
+                                                        String.join(
+                                                                "_",
+                                                                IndexDescriptor.columnNames(
+                                                                        columns)),
+                                                        constraint == PartitionIndex.Constraint.NONE
+                                                                ? "idx"
+                                                                : "key");
+                            });
+            table =
+                    table.withSecondary(
+                            table.secondary().stream()
+                                    .map(each -> each.oid() == named.oid() ? named : each)
+                                    .toList());
+        }
+        String bound =
+                session.definitions().key(Parser.parseExpression(part.condition()), true, table);
+        changes.put(
+                with(
+                        table,
+                        part.oid(),
+                        new PartitionIndex.Own(
+                                index.oid(), ListedTable.conjuncts(bound).size(), constraint)));
+    }
+
+    /// ADD PRIMARY KEY or UNIQUE on a partition.
+    public void addKey(Constraint.Key key, TablePart part) {
+        if (key.usingIndex() != null || key.nullsNotDistinct()) {
+            throw DdlErrors.unsupported("this form of constraint on a partition", key.position());
+        }
+        session.changes().takeOver(List.of(part.table()));
+        if (nameInherited(key, part)) {
+            return;
+        }
+        boolean isNullable =
+                key.columns().stream()
+                        .anyMatch(name ->
+                                !ColumnChanges.columnOf(part.table(), name.text()).notNull());
+        if (key.deferral() != Constraint.Deferral.NOT_DEFERRABLE || (key.primary() && isNullable)) {
+            throw DdlErrors.unsupported(
+                    "a deferrable key, or a primary key over nullable columns, on a single partition",
+                    key.position());
+        }
+        String sql =
+                "CREATE UNIQUE INDEX "
+                        + (key.name() == null ? "" : Identifiers.quote(key.name().text()))
+                        + " ON "
+                        + Identifiers.quote(List.of(part.schema(), part.name()))
+                        + list(key.columns())
+                        + (key.include().isEmpty() ? "" : " INCLUDE" + list(key.include()));
+        StorageHints.accept(key.storage(), key.tablespace(), session);
+        create(
+                (TableStatement.CreateIndex) Parser.parseStatement(sql),
+                part,
+                key.primary()
+                        ? PartitionIndex.Constraint.PRIMARY_KEY
+                        : PartitionIndex.Constraint.UNIQUE);
+    }
+
+    private static String list(List<Name> columns) {
+        return columns.stream()
+                .map(name -> Identifiers.quote(name.text()))
+                .collect(Collectors.joining(", ", " (", ")"));
+    }
+
+    /// A constraint that the partition inherits needs no second index: it takes the name.
+    private boolean nameInherited(Constraint.Key key, TablePart part) {
+        ListedTable listed =
+                ListedTable.all(session.changes().open()).stream()
+                        .filter(each -> each.table().oid() == part.oid())
+                        .findAny()
+                        .orElseThrow(SchemaPin::schemaChanged);
+        List<String> columns =
+                Stream.concat(key.columns().stream(), key.include().stream())
+                        .map(Name::text)
+                        .toList();
+        for (IndexDescriptor index : listed.table().indexes()) {
+            if (key.name() != null
+                    && listed.origins().containsKey(index.oid())
+                    && index.constraint() != null
+                    && index.primary() == key.primary()
+                    && index.deferral() == TableBuilder.deferral(key.deferral())
+                    && index.columnIds().size() == key.columns().size()
+                    && listed.table().columnsOf(index).stream()
+                            .map(ColumnDescriptor::name)
+                            .toList()
+                            .equals(columns)) {
+                String name =
+                        new ObjectNames(session.changes().open())
+                                .take(part.schema(), key.name().text());
+                session.changes()
+                        .put(
+                                with(
+                                        TableChanges.current(session.changes(), part.table()),
+                                        part.oid(),
+                                        new PartitionIndex.Inherited(
+                                                listed.storedOid(index.oid()),
+                                                session.newId(),
+                                                name)));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// DROP CONSTRAINT of a key that [#addKey] built an index for; false if there is none of that name.
+    public boolean dropKey(String name, TablePart part) {
+        for (PartitionIndex entry : part.partition().indexes()) {
+            IndexDescriptor index = part.table().index(entry.index());
+            if (entry instanceof PartitionIndex.Own own
+                    && own.constraint() != PartitionIndex.Constraint.NONE
+                    && index != null
+                    && index.name().equals(name)) {
+                session.changes().takeOver(List.of(part.table()));
+                session.changes()
+                        .put(
+                                without(
+                                        TableChanges.current(session.changes(), part.table()),
+                                        Set.of(index.oid())));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public void attach(QualifiedName parentName, QualifiedName childName) {
+        TablePart known = find(childName).owner().part();
+        if (known != null) {
+            session.changes().takeOver(List.of(known.table()));
+        }
+        Found parent = find(parentName);
+        Found child = find(childName);
+        TablePart part = child.owner().part();
+        if (parent.owner().table().partitioning() == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    "\"" + parentName.last() + "\" is not a partitioned index");
+        }
+        if (part == null || part.parent() != parent.owner().table().oid()) {
+            throw refused(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    parent,
+                    child,
+                    "Index \"%s\" is not an index for any partition of table \"%s\"."
+                            .formatted(child.index().name(), parent.owner().table().name()));
+        }
+        if (!definition(parent).equals(definition(child))) {
+            throw refused(
+                    ErrorCode.INVALID_OBJECT_DEFINITION,
+                    parent,
+                    child,
+                    "The index definitions do not match.");
+        }
+        if (child.owner().origins().containsKey(child.index().oid())) {
+            return;
+        }
+        long own = child.storedOid();
+        TableDescriptor table = without(part.table(), Set.of(own));
+        // What the partitions below it called the dropped index, they now call the parent's.
+        table =
+                mapIndexes(
+                        table,
+                        (partition, entries) ->
+                                entries.stream()
+                                        .map(each ->
+                                                each instanceof PartitionIndex.Inherited named
+                                                                && named.index() == own
+                                                        ? new PartitionIndex.Inherited(
+                                                                parent.storedOid(),
+                                                                named.oid(),
+                                                                named.name())
+                                                        : each)
+                                        .toList());
+        session.changes()
+                .put(
+                        with(
+                                table,
+                                part.oid(),
+                                new PartitionIndex.Inherited(
+                                        parent.storedOid(), own, child.index().name())));
+    }
+
+    private static QuorateException refused(
+            ErrorCode code, Found parent, Found child, String detail) {
+        return new QuorateException(
+                        code,
+                        "cannot attach index \"%s\" as a partition of index \"%s\""
+                                .formatted(child.index().name(), parent.index().name()))
+                .withDetail(detail);
+    }
+
+    /// Equal for indexes that have the same entries for the same rows.
+    private static List<Object> definition(Found found) {
+        TableDescriptor table = found.owner().table();
+        IndexDescriptor index = found.index();
+        Stream<ColumnDescriptor> predicate =
+                table.columns().stream().filter(column -> column.id() == index.predicateId());
+        return List.of(
+                index.isDistinct(),
+                index.isPartial(),
+                index.orders(),
+                Stream.concat(table.columnsOf(index).stream(), predicate)
+                        .map(column ->
+                                column.isHidden() && column.defaultSql() != null
+                                        ? ListedTable.conjuncts(column.defaultSql()).stream()
+                                                .map(AstPrinter::expression)
+                                                .toList()
+                                        : List.of(column.name()))
+                        .toList());
+    }
+
+    private Found find(QualifiedName name) {
+        String written = ObjectNames.schemaOf(name);
+        List<ListedTable> tables = ListedTable.all(session.changes().known());
+        for (String schema : written == null ? session.searchPath() : List.of(written)) {
+            for (ListedTable listed : tables) {
+                for (IndexDescriptor index : listed.table().indexes()) {
+                    if (listed.table().schema().equals(schema)
+                            && index.name().equals(name.last())) {
+                        return new Found(listed, index);
+                    }
+                }
+            }
+        }
+        throw new QuorateException(
+                ErrorCode.UNDEFINED_TABLE,
+                "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+    }
+
+    /// The oids of the indexes that were created on these partitions.
+    static Set<Long> ownOf(Stream<Partitioning.Partition> partitions) {
+        return partitions
+                .flatMap(each ->
+                        Stream.concat(
+                                each.indexes().stream()
+                                        .filter(PartitionIndex.Own.class::isInstance)
+                                        .map(PartitionIndex::index),
+                                each.parts() == null
+                                        ? Stream.empty()
+                                        : ownOf(each.parts().partitions().stream()).stream()))
+                .collect(Collectors.toSet());
+    }
+
+    static TableDescriptor without(TableDescriptor table, Set<Long> indexes) {
+        return table.withSecondary(
+                        table.secondary().stream()
+                                .filter(each -> !indexes.contains(each.oid()))
+                                .toList())
+                .withoutUnusedColumns();
+    }
+
+    /// With an entry in place of any other for that index, and without those of dropped indexes.
+    private static TableDescriptor with(
+            TableDescriptor table, long partition, PartitionIndex entry) {
+        return mapIndexes(
+                table,
+                (each, entries) ->
+                        each != partition
+                                ? entries
+                                : Stream.concat(
+                                                entries.stream()
+                                                        .filter(old ->
+                                                                old.index() != entry.index()
+                                                                        && table.index(old.index())
+                                                                                != null),
+                                                Stream.of(entry))
+                                        .toList());
+    }
+
+    private static TableDescriptor mapIndexes(
+            TableDescriptor table,
+            BiFunction<Long, List<PartitionIndex>, List<PartitionIndex>> change) {
+        return table.withPartitioning(
+                Check.present(table.partitioning(), "the table is partitioned")
+                        .mapPartitions(each ->
+                                each.withIndexes(change.apply(each.oid(), each.indexes()))));
+    }
+}

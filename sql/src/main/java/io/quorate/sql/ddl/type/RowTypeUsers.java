@@ -1,0 +1,77 @@
+package io.quorate.sql.ddl.type;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.type.SqlType;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Keeps the columns, attributes and domains whose type is a table's row type in step with that table.
+public final class RowTypeUsers {
+    private RowTypeUsers() {}
+
+    /// Runs after a statement that may have changed tables.
+    ///
+    /// @param before the schema as the statement found it
+    public static void update(Schema before, DdlSession session) {
+        Schema after = session.changes().known();
+        if (after == before) {
+            return;
+        }
+        for (long oid : usedComposites(after)) {
+            TableDescriptor old = before.table(oid);
+            TableDescriptor now = after.table(oid);
+            if (old != null && now == null) {
+                throw DdlErrors.unsupported("attaching a table whose row type is in use", 0);
+            }
+            if (old != null && now != null && !old.rowType().type().equals(now.rowType().type())) {
+                follow(old, now, session);
+            }
+        }
+    }
+
+    private static void follow(TableDescriptor old, TableDescriptor now, DdlSession session) {
+        Set<Long> inside = new TreeSet<>();
+        for (ColumnDescriptor column : now.visibleColumns()) {
+            addComposites(column.type(), inside);
+            int position = old.positionOf(column.id());
+            if (position >= 0
+                    && !isStoredAlike(old.columns().get(position).type(), column.type())) {
+                TypeAlterations.refuseStored(old.rowType(), session);
+            }
+        }
+        if (inside.contains(now.oid())) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "composite type " + now.name() + " cannot be made a member of itself");
+        }
+        TypeAlterations.updateUsers(now.rowType(), session);
+    }
+
+    private static boolean isStoredAlike(SqlType old, SqlType now) {
+        return old.sameTypeAs(now) && old.typmod() == now.typmod();
+    }
+
+    private static Set<Long> usedComposites(Schema schema) {
+        Set<Long> used = new TreeSet<>();
+        for (TableDescriptor table : schema.tables()) {
+            for (ColumnDescriptor column : table.columns()) {
+                addComposites(column.type(), used);
+            }
+        }
+        schema.types().forEach(type -> addComposites(type.type(), used));
+        return used;
+    }
+
+    private static void addComposites(SqlType type, Set<Long> found) {
+        SqlType own = type.element() == null ? type : type.element();
+        if (!own.fields().isEmpty() && found.add((long) own.oid())) {
+            own.fields().forEach(field -> addComposites(field.type(), found));
+        }
+    }
+}
