@@ -122,7 +122,7 @@ final class Scheduler {
         incarnation.held().clear();
         for (SimThread thread : incarnation.threads()) {
             if (thread != current) {
-                thread.abandon(maker);
+                thread.abandon();
             }
         }
         incarnation.threads().clear();
@@ -216,7 +216,7 @@ final class Scheduler {
         }
         nowNanos += STEP_NANOS;
         if (!thread.owner().alive()) {
-            thread.abandon(maker);
+            thread.abandon();
         }
     }
 

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 /// finds that thread able to run, it hands the continuation to [#execute], and so the scheduler
 /// learns which thread it is, what it is called and whose it is.
 final class SimThread implements Executor, Tasks.Task {
-    /// How long another JVM thread may hold a monitor that a simulated thread wants, in pauses of
+    /// How long another JVM thread may hold a monitor or a library's lock that a simulated thread wants, in pauses of
     /// [#FOREIGN_PAUSE_NANOS] of real time, before the run fails: about ten seconds.
     private static final int FOREIGN_PAUSES_MAX = 200_000;
 
     private static final long FOREIGN_PAUSE_NANOS = 50_000;
+    private static final String OWN_CODE = "io.quorate.";
 
     private final Scheduler scheduler;
+    private final VirtualThreads maker;
     private final Incarnation owner;
     private final long id;
     private final Thread thread;
@@ -25,7 +27,7 @@ final class SimThread implements Executor, Tasks.Task {
     private @Nullable Runnable continuation;
     private boolean ended;
 
-    /// Set by a thread outside the world that left a monitor this thread was waiting for.
+    /// Set when it can go on within its own step: it yielded, or an outsider left the monitor or lock that it waits for.
     private volatile boolean unblocked;
 
     SimThread(
@@ -36,6 +38,7 @@ final class SimThread implements Executor, Tasks.Task {
             String name,
             Runnable body) {
         this.scheduler = scheduler;
+        this.maker = maker;
         this.owner = owner;
         this.id = id;
         this.thread = maker.unstarted(owner.name() + "/" + name, this, body);
@@ -66,10 +69,10 @@ final class SimThread implements Executor, Tasks.Task {
             scheduler.fail(name() + " started a thread without asking Tasks", null);
             return;
         }
-        if (scheduler.onWorldThread()) {
-            scheduler.enqueue(this);
-        } else if (scheduler.current() == this) {
+        if (scheduler.current() == this) {
             unblocked = true;
+        } else if (scheduler.onWorldThread()) {
+            scheduler.enqueue(this);
         } else {
             scheduler.fail(
                     name()
@@ -84,13 +87,14 @@ final class SimThread implements Executor, Tasks.Task {
     /// Runs it until it waits or ends.
     void runOnce() {
         runContinuation();
-        Thread.State state = thread.getState();
-        while (state == Thread.State.BLOCKED || unblocked) {
-            awaitMonitor();
+        while (!maker.hasYielded(thread) && waitsForOutsider()) {
+            awaitOutsider();
             runContinuation();
-            state = thread.getState();
         }
-        if (state == Thread.State.TIMED_WAITING) {
+        Thread.State state = thread.getState();
+        if (maker.hasYielded(thread)) {
+            scheduler.enqueue(this);
+        } else if (state == Thread.State.TIMED_WAITING) {
             scheduler.fail(name() + " used a timed wait of the JDK; wait with Tasks", null);
         } else if (state == Thread.State.TERMINATED) {
             end();
@@ -98,7 +102,7 @@ final class SimThread implements Executor, Tasks.Task {
     }
 
     /// Ends it where it stands.
-    void abandon(VirtualThreads maker) {
+    void abandon() {
         if (!ended) {
             ended = true;
             maker.abandon(thread);
@@ -118,13 +122,37 @@ final class SimThread implements Executor, Tasks.Task {
         if (next == null) {
             throw new IllegalStateException(name() + " was not started");
         }
+        unblocked = false;
         next.run();
     }
 
-    /// Waits, in real time, for the JVM-wide monitor another world or the JDK holds for a moment (a
+    /// The JDK makes a thread runnable a moment before it calls [#execute].
+    private boolean waitsForOutsider() {
+        return switch (thread.getState()) {
+            case BLOCKED, RUNNABLE -> true;
+            case WAITING -> isParkedByLibrary() || unblocked;
+            case NEW, TIMED_WAITING, TERMINATED -> false;
+        };
+    }
+
+    /// Libraries guard static state with locks that all worlds of the JVM share: Calcite's caches, the log.
+    private boolean isParkedByLibrary() {
+        Object blocker = LockSupport.getBlocker(thread);
+        if (blocker == null || blocker.getClass().getName().startsWith(OWN_CODE)) {
+            return false;
+        }
+        for (StackTraceElement frame : thread.getStackTrace()) {
+            if (!"java.base".equals(frame.getModuleName())) {
+                return !frame.getClassName().startsWith(OWN_CODE);
+            }
+        }
+        return false;
+    }
+
+    /// Waits, in real time, for the JVM-wide monitor or lock another world or the JDK holds for a moment (a
     /// class being loaded, a table of the JDK). The wait is no step of the world, so it leaves no
     /// mark on the run.
-    private void awaitMonitor() {
+    private void awaitOutsider() {
         for (int pauses = 0; !unblocked; pauses++) {
             if (pauses == FOREIGN_PAUSES_MAX) {
                 throw new AssertionError(
@@ -135,7 +163,6 @@ final class SimThread implements Executor, Tasks.Task {
             }
             LockSupport.parkNanos(FOREIGN_PAUSE_NANOS);
         }
-        unblocked = false;
     }
 
     private void end() {

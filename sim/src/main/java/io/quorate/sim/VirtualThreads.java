@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.concurrent.Executor;
@@ -11,6 +12,8 @@ import java.util.concurrent.Executor;
 final class VirtualThreads {
     private final Constructor<?> builder;
     private final Method afterDone;
+    private final Field state;
+    private final int yielded;
 
     VirtualThreads() {
         try {
@@ -22,6 +25,11 @@ final class VirtualThreads {
                     Class.forName("java.lang.VirtualThread")
                             .getDeclaredMethod("afterDone", boolean.class);
             afterDone.setAccessible(true);
+            state = afterDone.getDeclaringClass().getDeclaredField("state");
+            state.setAccessible(true);
+            Field constant = afterDone.getDeclaringClass().getDeclaredField("YIELDED");
+            constant.setAccessible(true);
+            yielded = constant.getInt(null);
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw new IllegalStateException(
                     "simulation needs JDK 25 and --add-opens java.base/java.lang=ALL-UNNAMED", e);
@@ -36,6 +44,15 @@ final class VirtualThreads {
                     .unstarted(body);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot make a virtual thread", e);
+        }
+    }
+
+    /// Whether an unmounted thread is runnable because it yielded, and not because somebody woke it.
+    boolean hasYielded(Thread thread) {
+        try {
+            return state.getInt(thread) == yielded;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot inspect " + thread.getName(), e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import example.library.SharedCache;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Mailbox;
@@ -343,6 +344,24 @@ class SchedulerTest {
     }
 
     @Test
+    void aLibrarysLockHeldOutsideForAMomentLeavesNoMark() throws InterruptedException {
+        SharedCache cache = new SharedCache();
+        long undisturbed = hashOfUsing(cache);
+        CountDownLatch held = new CountDownLatch(1);
+        Runnable holdUntilWanted =
+                () -> {
+                    held.countDown();
+                    while (!cache.isWaitedFor()) {
+                        Thread.onSpinWait();
+                    }
+                };
+        Thread holder = Thread.ofPlatform().start(() -> cache.use(holdUntilWanted));
+        held.await();
+        assertThat(hashOfUsing(cache)).isEqualTo(undisturbed);
+        holder.join();
+    }
+
+    @Test
     void codeThatSpinsMakesTimePass() {
         try (SimWorld world = new SimWorld(13)) {
             long deadline = world.env().clock().nanos() + 1_000_000;
@@ -390,6 +409,13 @@ class SchedulerTest {
         while (true) {
             log.add("yielded");
             Thread.yield();
+        }
+    }
+
+    private static long hashOfUsing(SharedCache cache) {
+        try (SimWorld world = new SimWorld(16)) {
+            world.run(world.env(), () -> cache.use(() -> world.note("inside", 0, 0)));
+            return world.traceHash();
         }
     }
 

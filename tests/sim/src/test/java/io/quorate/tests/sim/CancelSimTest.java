@@ -9,14 +9,12 @@ class CancelSimTest {
     @Test
     void aTransactionGoesOnAfterACancelledSchemaChange() {
         new SeedRunner("CancelSimTest#aTransactionGoesOnAfterACancelledSchemaChange", 4)
-                .oneAtATime()
                 .run(WaitingRun::goOnWithoutTheIndex);
     }
 
     @Test
     void aSchemaChangeCanBeCancelledAtEveryStep() {
         new SeedRunner("CancelSimTest#aSchemaChangeCanBeCancelledAtEveryStep", 10)
-                .oneAtATime()
                 .run(WaitingRun::cancelAtEveryStep);
     }
 
@@ -30,7 +28,6 @@ class CancelSimTest {
                                         new SeedRunner(
                                                         "CancelSimTest#whateverAStatementWaitsForItEndsAtOnce",
                                                         4)
-                                                .oneAtATime()
                                                 .run(seed -> WaitingRun.run(seed, wait))));
     }
 }

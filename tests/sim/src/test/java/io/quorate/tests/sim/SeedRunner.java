@@ -14,26 +14,14 @@ public final class SeedRunner {
 
     private final String test;
     private final int seedsByDefault;
-    private final int threads;
 
     /// `test` is what `-Dtest` takes, `Class#method`.
     public SeedRunner(String test, int seedsByDefault) {
-        this(test, seedsByDefault, THREADS);
-    }
-
-    private SeedRunner(String test, int seedsByDefault, int threads) {
         this.test = test;
         this.seedsByDefault = seedsByDefault;
-        this.threads = threads;
     }
 
-    /// For worlds that plan joins: Apache Calcite keeps types behind locks that all worlds of a process
-    /// share.
-    public SeedRunner oneAtATime() {
-        return new SeedRunner(test, seedsByDefault, 1);
-    }
-
-    /// Calls `body` with each seed, from two threads if not said otherwise; throws what the body threw.
+    /// Calls `body` with each seed, from two threads; throws what the body threw.
     public void run(LongConsumer body) {
         Long only = Long.getLong("quorate.seed");
         if (only != null) {
@@ -45,7 +33,7 @@ public final class SeedRunner {
         AtomicLong next = new AtomicLong(first);
         AtomicReference<AssertionError> failure = new AtomicReference<>();
         List<Thread> threads = new ArrayList<>();
-        for (int i = 0; i < this.threads; i++) {
+        for (int i = 0; i < THREADS; i++) {
             threads.add(
                     Thread.ofPlatform()
                             .name("seeds-" + i)

@@ -10,7 +10,6 @@ class StagesSimTest {
     void onlyWhatALostNodeHeldIsMadeAgain() {
         LongAdder repeated = new LongAdder();
         new SeedRunner("StagesSimTest#onlyWhatALostNodeHeldIsMadeAgain", 10)
-                .oneAtATime()
                 .run(seed -> repeated.add(LostNodeRun.run(seed).repeated()));
         assertThat(repeated.sum()).as("tasks begun again").isPositive();
     }
@@ -19,7 +18,6 @@ class StagesSimTest {
     void answersAreTheKnownOnesUnderFaults() {
         LongAdder answered = new LongAdder();
         new SeedRunner("StagesSimTest#answersAreTheKnownOnesUnderFaults", 10)
-                .oneAtATime()
                 .run(seed -> answered.add(StagesRun.run(seed).answered()));
         assertThat(answered.sum()).as("answers").isGreaterThan(10);
     }
@@ -27,35 +25,29 @@ class StagesSimTest {
     @Test
     void nodesForgetTheQueriesOfALostGateway() {
         new SeedRunner("StagesSimTest#nodesForgetTheQueriesOfALostGateway", 3)
-                .oneAtATime()
                 .run(UnansweredRun::loseGateway);
     }
 
     @Test
     void nodesForgetCancelledQueries() {
-        new SeedRunner("StagesSimTest#nodesForgetCancelledQueries", 3)
-                .oneAtATime()
-                .run(UnansweredRun::cancel);
+        new SeedRunner("StagesSimTest#nodesForgetCancelledQueries", 3).run(UnansweredRun::cancel);
     }
 
     @Test
     void aRestartedNodeLeadsWhatItIsToLead() {
         new SeedRunner("StagesSimTest#aRestartedNodeLeadsWhatItIsToLead", 5)
-                .oneAtATime()
                 .run(RestartedNodeRun::moveLeaders);
     }
 
     @Test
     void nobodyWaitsForANodeThatIsAwayToLead() {
         new SeedRunner("StagesSimTest#nobodyWaitsForANodeThatIsAwayToLead", 5)
-                .oneAtATime()
                 .run(RestartedNodeRun::writeMeanwhile);
     }
 
     @Test
     void aReturnedNodeLeadsWhatItLedBefore() {
         new SeedRunner("StagesSimTest#aReturnedNodeLeadsWhatItLedBefore", 5)
-                .oneAtATime()
                 .run(RestartedNodeRun::returnLeaders);
     }
 }

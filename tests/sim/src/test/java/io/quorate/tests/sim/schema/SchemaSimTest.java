@@ -7,6 +7,6 @@ class SchemaSimTest {
     @Test
     void rowsSurviveSchemaChangesUnderFaults() {
         int seeds = Boolean.getBoolean("quorate.full") ? 200 : 8;
-        new SeedRunner("SchemaSimTest", seeds).oneAtATime().run(SchemaRun::run);
+        new SeedRunner("SchemaSimTest", seeds).run(SchemaRun::run);
     }
 }
