@@ -431,7 +431,8 @@ public final class Replica implements Comparable<Replica> {
         }
         if (asked.change().adds() && log.firstIndex() == 1) {
             // Who is new must not be filled from the log alone: it does not say who was there
-            // first.
+            // first. The entry goes even if a member that is down may still need it.
+            compaction.heard(1);
             applier.post(new Applier.Work.MakeDurable(this));
             asked.promise().complete(new ProposeResult.Busy());
             return;
