@@ -1,0 +1,111 @@
+#!/usr/bin/env bash
+# What many regions cost, and whether a load spreads by itself. Nodes run in one process.
+#
+#   bench/regions.sh reads      point reads on 10 and on 10,000 regions, alternating: about 4 minutes
+#   bench/regions.sh balance    pgbench -i -s 100 on four nodes, then replicas and leaders per node: about 10 minutes
+#
+# Needs Debian's postgresql-15 (with pgbench), python3 and Maven for the first build.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+quorate=${QUORATE:-./quorate}
+seconds=${SECONDS_PER_RUN:-5}
+rounds=${ROUNDS:-5}
+many=${REGIONS:-10000}
+scale=${SCALE:-100}
+rows=100000
+. bench/servers.sh
+
+start() { # name, flags; sets $port and $pid
+  port=$(free_ports 4)
+  $quorate start --data "$work/$1" --pg-port "$port" "${@:2}" >"$work/$1.log" 2>&1 &
+  pid=$!
+  started+=("$pid")
+  until ask "$port" quorate "select 1" >/dev/null 2>&1; do
+    kill -0 "$pid" || { cat "$work/$1.log" >&2; exit 1; }
+    sleep 0.5
+  done
+}
+
+cpu_seconds() { # pid
+  awk -v ticks="$(getconf CLK_TCK)" '{print ($14 + $15) / ticks}' "/proc/$1/stat"
+}
+
+fill() { # port regions
+  ask "$1" quorate "create table t (id int primary key, v int not null);
+    insert into t select id, id from generate_series(1, $rows) id"
+  local step=$((rows / $2))
+  seq "$((rows - step))" "-$step" "$step" | sed 's/.*/alter table t split at (&);/' |
+    psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$1" -U quorate -d quorate
+}
+
+read_for() { # port pid seconds; prints reads, CPU seconds and seconds
+  local before reads
+  before=$(cpu_seconds "$2")
+  reads=$(pgbench -n -h 127.0.0.1 -p "$1" -U quorate -f "$work/read" -M prepared -c 8 -T "$3" quorate |
+    sed -n 's/^number of transactions actually processed: \([0-9]*\).*/\1/p')
+  echo "$reads $(awk "BEGIN {print $(cpu_seconds "$2") - $before}") $3"
+}
+
+idle_cores() { # pid
+  local before
+  before=$(cpu_seconds "$1")
+  sleep 10
+  awk "BEGIN {print ($(cpu_seconds "$1") - $before) / 10}"
+}
+
+reads() {
+  printf '\\set id random(1, %d)\nSELECT v FROM t WHERE id = :id;\n' "$rows" >"$work/read"
+  local sides=() side regions round
+  for regions in 10 "$many"; do
+    start "r$regions"
+    fill "$port" "$regions"
+    read_for "$port" "$pid" "${WARM_UP_SECONDS:-20}" >/dev/null
+    sides+=("$regions $port $pid")
+  done
+  sleep "${SETTLE_SECONDS:-90}" # until the logs are compacted and the groups idle
+  for ((round = 0; round < rounds; round++)); do
+    for side in "${sides[@]}"; do
+      read -r regions port pid <<<"$side"
+      read_for "$port" "$pid" "$seconds" >>"$work/runs-$regions"
+    done
+  done
+  echo "| Regions | Reads a second | CPU per read, µs | Idle, cores | CPU per read less idle, µs |"
+  echo "|---|---|---|---|---|"
+  for side in "${sides[@]}"; do
+    read -r regions port pid <<<"$side"
+    python3 - "$regions" "$(idle_cores "$pid")" "$work/runs-$regions" <<'P'
+import statistics, sys
+regions, idle = int(sys.argv[1]), float(sys.argv[2])
+runs = [tuple(map(float, line.split())) for line in open(sys.argv[3])]
+median = lambda of: statistics.median(of(*run) for run in runs)
+print(f"| {regions:,} | {median(lambda n, cpu, s: n / s):,.0f} | {median(lambda n, cpu, s: 1e6 * cpu / n):.1f} "
+      f"| {idle:.3f} | {median(lambda n, cpu, s: 1e6 * (cpu - idle * s) / n):.1f} |")
+P
+  done
+}
+
+balance() {
+  start nodes --nodes 4
+  pgbench -i -q -s "$scale" -h 127.0.0.1 -p "$port" -U quorate quorate 2>&1 | grep '^done'
+  sleep "${SETTLE_SECONDS:-120}"
+  ask "$port" quorate "show regions" >"$work/regions"
+  python3 - "$work/regions" <<'P'
+import sys
+regions = [line.rstrip("\n").split("|") for line in open(sys.argv[1])]
+sizes = [int(region[-2]) for region in regions]
+print(f"{len(regions)} regions, {sum(sizes) / 2**20:,.0f} MiB, the largest {max(sizes) / 2**20:.0f} MiB\n")
+print("| Node | Replicas | Leaders | MiB |\n|---|---|---|---|")
+for node in "1234":
+    held = [size for region, size in zip(regions, sizes) if node in region[-3]]
+    print(f"| {node} | {len(held)} | {sum(region[-4] == node for region in regions)} | {sum(held) / 2**20:,.0f} |")
+P
+}
+
+case ${1:-} in
+  reads | balance)
+    $quorate --version >/dev/null # builds on first use
+    "$1"
+    ;;
+  *) echo "usage: bench/regions.sh reads|balance" >&2 && exit 2 ;;
+esac
