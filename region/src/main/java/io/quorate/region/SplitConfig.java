@@ -16,6 +16,9 @@ public record SplitConfig(
     /// A region is busy above this share of the rate at which it splits.
     private static final int BUSY_SHARE = 10;
 
+    /// Garbage collection and the like ask every region now and then.
+    private static final long IDLE_PER_SECOND_MIN = 20;
+
     public static final SplitConfig STANDARD = new SplitConfig(96L << 20, 3_000, 1_000_000_000L);
 
     public SplitConfig {
@@ -34,7 +37,8 @@ public record SplitConfig(
 
     /// The most requests per second at which a region counts as idle.
     long idlePerSecondMax() {
-        return (requestsPerSecondMax == 0 ? STANDARD.requestsPerSecondMax : requestsPerSecondMax)
-                / BUSY_SHARE;
+        long splitting =
+                requestsPerSecondMax == 0 ? STANDARD.requestsPerSecondMax : requestsPerSecondMax;
+        return Math.max(IDLE_PER_SECOND_MIN, splitting / BUSY_SHARE);
     }
 }

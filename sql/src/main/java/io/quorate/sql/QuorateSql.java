@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.sql.activity.ClusterSessions;
@@ -19,6 +20,7 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -226,6 +228,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public @Nullable ReplicaPolicy replicaPolicy() {
         Catalog catalog = schemas.leases().current();
         return catalog == null ? null : TableReplicas.policyOf(catalog);
+    }
+
+    /// Which regions may merge, as far as the tables are concerned.
+    public MergePolicy mergePolicy() {
+        return new TableBoundaries(() -> schemas.leases().current());
     }
 
     /// Knows which rows belong to no table any more. Once per engine.

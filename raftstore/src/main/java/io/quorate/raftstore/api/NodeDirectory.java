@@ -51,6 +51,12 @@ public final class NodeDirectory {
     /// Begins with the newer of the stored map and `initial`. Throws if the disk is another node's, or if that map
     /// forbids this node to run.
     public static NodeDirectory open(Disk disk, NodeId self, ClusterMap initial) {
+        return open(disk, self, initial, VersionRange.SUPPORTED);
+    }
+
+    /// As a release that supports other versions would.
+    public static NodeDirectory open(
+            Disk disk, NodeId self, ClusterMap initial, VersionRange versions) {
         Stored stored = read(disk);
         if (stored != null && !stored.node().equals(self)) {
             throw new QuorateException(
@@ -61,7 +67,7 @@ public final class NodeDirectory {
         }
         boolean isStored = stored != null && stored.map().revision() >= initial.revision();
         ClusterMap map = stored != null && isStored ? stored.map() : initial;
-        QuorateException refusal = map.refusal(self, VersionRange.SUPPORTED);
+        QuorateException refusal = map.refusal(self, versions);
         if (refusal != null) {
             throw refusal;
         }

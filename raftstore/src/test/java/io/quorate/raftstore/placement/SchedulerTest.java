@@ -105,6 +105,37 @@ class SchedulerTest {
                 .isEqualTo("nothing");
     }
 
+    @ParameterizedTest(name = "{0} on {1}: {2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1 2 3           | 1 2 3 4 5 6  | nothing
+                    2 3 4           | 1 2 3 4 5 6  | learner 1
+                    2 3 4 learner 1 | 1 2 3 4 5 6  | replace 4 1
+                    4 2 3           | 1 2 3 4 5 6  | leader 2
+                    4 5 6           | 1 2 3 4 5 6  | learner 1
+                    4 5 6 learner 1 | 1 2 3 4 5 6  | replace 5 1
+                    4 5 6           | 1 2 3? 4 5 6 | nothing
+                    """)
+    void aPartnerMovesToTheNodesOfItsNeighbour(String partner, String nodes, String expected) {
+        NodeId one = new NodeId(1);
+        GroupReport anchor =
+                new GroupReport(
+                        new GroupId(GROUP.value() + 1),
+                        one,
+                        1,
+                        members("1 2 3"),
+                        ALL,
+                        0,
+                        true,
+                        GROUP);
+        StoreReport ofAnchor =
+                new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of());
+        assertThat(plan(nodes, ReplicaPolicy.DEFAULT, ofAnchor, report(partner)))
+                .isEqualTo(expected);
+    }
+
     @Test
     void aReplicaThatMissedItsRemovalIsEvicted() {
         StoreReport stale =

@@ -3,6 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.region.SplitConfig;
 import io.quorate.server.node.StorageConfig;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import picocli.CommandLine.Option;
 final class StorageOptions {
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,9}) ?([kmg])i?b", Pattern.CASE_INSENSITIVE);
+    private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,5}) ?(s|min|h)");
     private static final long REGION_BYTES_MIN = 4 << 10;
     private static final long MEMORY_BYTES_MIN = 32 << 20;
 
@@ -28,6 +30,13 @@ final class StorageOptions {
                     "a region that gets more requests per second splits; 0 for never"
                             + " (default: 3000 for node, 0 for start)")
     private @Nullable Long splitRequests;
+
+    @Option(
+            names = "--region-merge-after",
+            paramLabel = "TIME",
+            description =
+                    "small neighbours merge when idle for so long, such as 30s or 2h; off for never (default: 10min)")
+    private @Nullable String mergeAfter;
 
     @Option(
             names = "--storage-memory",
@@ -51,7 +60,31 @@ final class StorageOptions {
                         ? defaults.memoryBytes()
                         : bytes("--storage-memory", memory, MEMORY_BYTES_MIN, "32MB");
         return new StorageConfig(
-                new SplitConfig(regionBytes, requests, split.roundNanos()), memoryBytes);
+                new SplitConfig(
+                        regionBytes,
+                        requests,
+                        split.roundNanos(),
+                        mergeAfter == null ? split.mergeIdleNanos() : mergeNanos(mergeAfter)),
+                memoryBytes);
+    }
+
+    private static long mergeNanos(String text) {
+        if (text.equals("off")) {
+            return 0;
+        }
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            throw new IllegalStateException(
+                    "--region-merge-after is off or a positive whole number of s, min or h, not "
+                            + text);
+        }
+        TimeUnit unit =
+                switch (time.group(2)) {
+                    case "s" -> TimeUnit.SECONDS;
+                    case "min" -> TimeUnit.MINUTES;
+                    default -> TimeUnit.HOURS;
+                };
+        return unit.toNanos(Long.parseLong(time.group(1)));
     }
 
     private static long bytes(String option, String text, long min, String minText) {

@@ -159,6 +159,7 @@ public final class QuorateNode implements AutoCloseable {
         machine.network()
                 .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
         sql.start();
+        regions.startMerging(sql.mergePolicy());
         garbageCollection =
                 transactions.collectGarbage(
                         tso.meta()::currentNodes, GarbageConfig.STANDARD, sql.graveyard());

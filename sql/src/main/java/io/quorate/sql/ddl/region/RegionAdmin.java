@@ -164,15 +164,20 @@ public final class RegionAdmin {
         return regions.values();
     }
 
-    /// A refused split corrects the cached borders: another node may have split at this key already.
+    /// The region is asked even if it is known to begin there: the boundary may be an automatic one, or merged away. A
+    /// refusal corrects the cached borders.
     private void splitAt(ByteSlice key) {
-        for (int tries = 1; !client.regionOf(key).range().start().equals(key); tries++) {
+        for (int tries = 1; ; tries++) {
             RegionId id = new RegionId(meta.allocateIds(1));
             SendResult result =
                     client.send(
                             key,
                             TIMEOUT_NANOS,
                             header -> new RegionRequest.Split(header, List.of(key), List.of(id)));
+            if (result instanceof SendResult.Regroup
+                    && client.regionOf(key).range().start().equals(key)) {
+                return;
+            }
             if (!(result instanceof SendResult.Regroup) || tries == SPLIT_TRIES) {
                 expectAnswer(result);
                 return;

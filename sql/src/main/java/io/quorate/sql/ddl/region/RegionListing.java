@@ -50,8 +50,8 @@ public final class RegionListing {
         List<KeyRange> ranges =
                 switch (of) {
                     case null -> List.of(KeyRange.ALL);
-                    case TableDescriptor table -> Keys.ofTable(table);
-                    case TablePart part -> Keys.ofTable(part.table());
+                    case TableDescriptor table -> indexesOf(table);
+                    case TablePart part -> indexesOf(part.table());
                     case ViewDescriptor _, SystemView _ ->
                             throw new QuorateException(
                                     ErrorCode.WRONG_OBJECT_TYPE,
@@ -67,6 +67,11 @@ public final class RegionListing {
         List<@Nullable Object[]> rows = new ArrayList<>();
         found.values().forEach(status -> rows.add(row(status, keys)));
         return rows;
+    }
+
+    /// The table's own range begins before its first index, in a region that may hold nothing of it.
+    private static List<KeyRange> indexesOf(TableDescriptor table) {
+        return Keys.prefixesOf(table).stream().sorted().map(KeyRange::prefix).toList();
     }
 
     private static RegionStatus added(RegionStatus one, RegionStatus other) {

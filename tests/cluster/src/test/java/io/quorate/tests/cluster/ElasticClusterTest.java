@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real processes join and leave, as docs/cluster.md describes.
 final class ElasticClusterTest {
+    private static final Path RELEASED_DATA =
+            Path.of("../clients/src/test/resources/upgrade/0ce4d19f/data.zip");
+
     @TempDir private Path directory = Path.of("");
 
     @Test
@@ -100,6 +107,68 @@ final class ElasticClusterTest {
             cluster.start(1, "--id", "1", "--peers", peers);
             assertThat(cluster.awaitExit(1)).isEqualTo(1);
             assertThat(cluster.said(1)).contains("node 1 was removed", "--join");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void aClusterOfRelease0ce4d19fSplitsMergesGrowsAndShrinks() throws Exception {
+        try (GrowingCluster cluster = new GrowingCluster(directory, 4);
+                FileSystem released = FileSystems.newFileSystem(RELEASED_DATA)) {
+            String peers =
+                    "1=%s,2=%s,3=%s"
+                            .formatted(cluster.address(1), cluster.address(2), cluster.address(3));
+            for (int node = 1; node <= 3; node++) {
+                copy(released.getPath("n" + node), cluster.data(node));
+                cluster.start(
+                        node,
+                        "--id",
+                        Integer.toString(node),
+                        "--peers",
+                        peers,
+                        "--region-size",
+                        "8kB",
+                        "--region-merge-after",
+                        "2s");
+            }
+            IntStream.rangeClosed(1, 3).forEach(node -> cluster.awaitServing(node, node));
+            Await.until("the old regions split", () -> regions(cluster.url(1)) > 8);
+
+            cluster.start(
+                    4,
+                    "--join",
+                    cluster.address(1),
+                    "--region-size",
+                    "8kB",
+                    "--region-merge-after",
+                    "2s");
+            cluster.awaitServing(4, 4);
+            Await.until("node 4 is seen", () -> status(cluster, 2).contains("4 of 4 members live"));
+            decommission(cluster, 1, 2);
+            for (int node = 2; node <= 4; node++) {
+                cluster.stop(node);
+                cluster.start(node, "--region-merge-after", "2s");
+                cluster.awaitServing(node, node);
+            }
+
+            // The release split `orders` by hand at its start, at 10 and at 30.
+            Await.until("all other boundaries go", () -> regions(cluster.url(4)) == 4);
+            assertThat(Sql.longs(cluster.url(4), "SHOW REGIONS FROM TABLE shop.orders")).hasSize(3);
+            Sql.execute(cluster.url(4), "ADMIN CHECK TABLE shop.orders");
+            assertThat(Sql.longs(cluster.url(4), "SELECT count(*) FROM customer"))
+                    .containsExactly(3L);
+        }
+    }
+
+    private static int regions(String url) throws SQLException {
+        return Sql.longs(url, "SHOW REGIONS").size();
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file).toString()));
+            }
         }
     }
 

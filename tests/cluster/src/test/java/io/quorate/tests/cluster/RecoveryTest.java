@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What docs/cluster.md promises an operator, on real processes.
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
@@ -43,13 +45,16 @@ final class RecoveryTest {
         }
     }
 
-    @Test
-    void theStepsThatACorruptNodePrintsRebuildIt() throws IOException, SQLException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theStepsThatACorruptNodePrintsRebuildIt(boolean replacesDisk)
+            throws IOException, SQLException {
         try (NodeProcesses nodes = new NodeProcesses(MAIN, 3, directory, null)) {
             String url = nodes.urls().getFirst();
             Sql.execute(url, "CREATE TABLE t AS SELECT generate_series(1, 300) AS id");
+            Sql.execute(url, "ALTER TABLE t SPLIT AT RANDOM 3 SEED 1");
             int victim = 0;
-            Await.until("the node votes in both groups", () -> Sql.votes(url) >= 2);
+            Await.until("the node votes in all groups", () -> Sql.votes(url) >= 5);
             long votes = Sql.votes(url);
             Path data = nodes.directoryOf(victim);
             nodes.kill(victim);
@@ -64,9 +69,12 @@ final class RecoveryTest {
             Await.until("the node stops", () -> !nodes.isRunning(victim));
             assertThat(nodes.said(victim)).contains("is corrupt", data + ", aside");
 
-            Files.move(data, directory.resolve("corrupt"));
+            if (replacesDisk) {
+                Files.move(data, directory.resolve("corrupt"));
+            }
             nodes.restart(victim);
             Await.until("the node votes again", () -> Sql.votes(url) == votes);
+            assertThat(Files.isDirectory(data.resolve("kv.corrupt-1"))).isEqualTo(!replacesDisk);
             nodes.kill(1);
             Await.until(
                     "it serves with one other node",

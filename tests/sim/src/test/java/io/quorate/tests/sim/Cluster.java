@@ -1,6 +1,7 @@
 package io.quorate.tests.sim;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
@@ -17,11 +18,13 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.SplitConfig;
+import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
@@ -79,10 +82,18 @@ public final class Cluster {
     /// The map that each node begins with; a spare machine has none until it is admitted.
     private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
 
+    /// The versions of the nodes that do not run this release.
+    private final Map<NodeId, VersionRange> releases = new TreeMap<>();
+
     /// Machines that run nothing any more.
     private final Set<NodeId> retired = new TreeSet<>();
 
     private Function<NodeId, @Nullable ReplicaPolicy> policies = _ -> ReplicaPolicy.DEFAULT;
+    private Function<NodeId, MergePolicy> mergePolicies = _ -> MergePolicy.KEEP_MANUAL;
+    private SnapshotConfig snapshots = SnapshotConfig.STANDARD;
+
+    /// Of every life of every node.
+    private final List<Env> lives = new ArrayList<>();
 
     /// @param zones among which the nodes are dealt out
     /// @param engines may wrap each node's engine
@@ -131,11 +142,15 @@ public final class Cluster {
         this(world, switches, SplitConfig.STANDARD, clients);
     }
 
-    /// Limits that make regions split all the time, for one seed in three; else the standard ones.
+    /// Limits that make regions split and merge all the time, for one seed in three; else the standard ones.
     static SplitConfig drawSplits(SimWorld world) {
         SimRandom random = world.random("splits");
         return random.nextInt(3) == 0
-                ? new SplitConfig(random.between(1_000, 4_000), random.nextInt(20), 100_000_000L)
+                ? new SplitConfig(
+                        random.between(1_000, 4_000),
+                        random.nextInt(20),
+                        100_000_000L,
+                        500_000_000L)
                 : SplitConfig.STANDARD;
     }
 
@@ -178,8 +193,33 @@ public final class Cluster {
         policies = policyOfNode;
     }
 
+    /// Has each node ask that function which regions may merge.
+    void mergeBy(Function<NodeId, MergePolicy> policyOfNode) {
+        mergePolicies = policyOfNode;
+    }
+
+    /// For the nodes that open from now on.
+    void sendSnapshotsBy(SnapshotConfig config) {
+        snapshots = config;
+    }
+
+    /// A counter, added up over all lives of all nodes.
+    long everCounted(String name) {
+        return lives.stream()
+                .mapToLong(env -> env.metrics().snapshot().getOrDefault(name, 0L))
+                .sum();
+    }
+
     void admitted(NodeId node, ClusterMap map) {
         firstMaps.put(node, map);
+    }
+
+    /// Starts a node again as a release that supports these versions.
+    void restartAs(NodeId node, VersionRange versions) {
+        releases.put(node, versions);
+        nodes.remove(node);
+        world.machine(node).kill();
+        world.machine(node).restart();
     }
 
     /// Kills a node for good. Its machine stays up for faults, but runs nothing.
@@ -293,9 +333,10 @@ public final class Cluster {
 
     private Node open(Env machine, MemoryStorage storage) {
         NodeId id = machine.node();
+        VersionRange versions = releases.getOrDefault(id, VersionRange.SUPPORTED);
         NodeDirectory directory =
                 NodeDirectory.open(
-                        machine.disk(), id, Check.present(firstMaps.get(id), "admitted"));
+                        machine.disk(), id, Check.present(firstMaps.get(id), "admitted"), versions);
         directory.subscribe(map -> {
             if (map.isRemoved(id)) {
                 world.after(Duration.ZERO, () -> retire(id));
@@ -308,6 +349,7 @@ public final class Cluster {
                 RaftStoreConfig.standard(CLUSTER_ID)
                         .withTicks(50, 10, 2)
                         .withSegments(64 << 10, 16 << 10)
+                        .withSnapshots(snapshots)
                         .withFaults(switches.log());
         RaftStore raft = new RaftStore(env, config);
         TsoNode tso = new TsoNode(env, raft, firstVoters, directory);
@@ -324,8 +366,10 @@ public final class Cluster {
         regions.start();
         raft.place(
                 directory, layout.placement(), () -> policies.apply(id), tso.registry()::drained);
+        String zone = "zone" + id.value() % layout.zones();
         tso.registry()
-                .register(NodeRecord.of(id, id.toString(), "zone" + id.value() % layout.zones()));
+                .register(
+                        new NodeRecord(id, id.toString(), zone, NodeRecord.State.ACTIVE, versions));
         RegionRouter router =
                 regions.manage(
                         new RegionManagement(
@@ -333,6 +377,9 @@ public final class Cluster {
                                 tso::leader,
                                 tso.meta()::allocateIds,
                                 layout.split()));
+        regions.startMerging(
+                (left, right, isManual) -> mergePolicies.apply(id).allows(left, right, isManual));
+        lives.add(env);
         Transactions transactions =
                 new Transactions(env, tso.oracle(), router, tso::leader, switches.transactions());
         transactions.collectGarbage(tso.meta()::currentNodes, garbage, Graveyard.NONE);

@@ -6,6 +6,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.SplitConfig;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.FaultPlan;
@@ -17,10 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Three nodes join a cluster of three, and the first three are decommissioned, under faults drawn from the seed.
-/// Meanwhile regions split and move, and every node runs the bank, the SQL bank, registers and list appends.
+/// Meanwhile regions split, merge and move, and every node runs the bank, the SQL bank, registers and list appends.
 final class ElasticRun implements AutoCloseable {
     private static final List<NodeId> SPARES = List.of(new NodeId(4), new NodeId(5), new NodeId(6));
     private static final Duration OPENING_MAX = Duration.ofSeconds(30);
@@ -28,11 +31,16 @@ final class ElasticRun implements AutoCloseable {
     private static final Duration RESHAPED_WITHIN = Duration.ofMinutes(3);
     private static final long STEP_PAUSE_NANOS_MAX = 2_000_000_000L;
     private static final long SPLIT_NANOS = 3_000_000_000L;
-    private static final int SPLITS_MAX = 8;
+    private static final int SPLITS_MAX = 24;
+
+    /// Keeps next to no log for a replica that lags.
+    private static final SnapshotConfig EAGER_SNAPSHOTS =
+            new SnapshotConfig(256, 500, 1 << 20, 64 << 20, 32, 600_000);
 
     private final SimWorld world;
     private final SimRandom random;
     private final FaultPlan plan;
+    private final SplitConfig reshaping;
     private final Cluster cluster;
     private final Workers workers;
     private final Engines engines = new Engines();
@@ -44,11 +52,24 @@ final class ElasticRun implements AutoCloseable {
     private final boolean movesLeaders;
     private int lives;
     private int splits;
+    private long mergesInFaults;
     private boolean open;
 
-    static void run(long seed) {
+    /// @param mergesInFaults those committed before the last fault ended
+    record Outcome(long merges, long mergesInFaults, long abortedMerges) {
+        static final Outcome NONE = new Outcome(0, 0, 0);
+
+        Outcome plus(Outcome other) {
+            return new Outcome(
+                    merges + other.merges,
+                    mergesInFaults + other.mergesInFaults,
+                    abortedMerges + other.abortedMerges);
+        }
+    }
+
+    static Outcome run(long seed) {
         try (ElasticRun run = new ElasticRun(seed)) {
-            run.run();
+            return run.run();
         }
     }
 
@@ -62,11 +83,26 @@ final class ElasticRun implements AutoCloseable {
         // Some runs give a node up so soon that one that is only restarting gets replaced.
         PlacementConfig placement =
                 PlacementConfig.STANDARD.withMillis(300, random.chance(0.5) ? 2_000 : 600_000);
+        reshaping = drawReshaping();
         Cluster.Layout layout =
-                new Cluster.Layout(
-                        placement, random.chance(0.5) ? 3 : 1, Cluster.drawSplits(world));
+                new Cluster.Layout(placement, random.chance(0.5) ? 3 : 1, reshaping);
         cluster = new Cluster(world, Cluster.Switches.NONE, layout, this::started);
+        cluster.mergeBy(_ -> (_, _, _) -> open);
+        if (random.chance(0.5)) {
+            cluster.sendSnapshotsBy(EAGER_SNAPSHOTS);
+        }
         SPARES.forEach(cluster::addSpare);
+    }
+
+    /// Regions merge soon in every run, across manual boundaries too. In some they also split by size or load.
+    private SplitConfig drawReshaping() {
+        return new SplitConfig(
+                random.chance(0.4)
+                        ? random.between(1_500, 6_000)
+                        : SplitConfig.STANDARD.regionBytesMax(),
+                random.chance(0.2) ? random.between(10, 40) : 0,
+                100_000_000L,
+                random.between(100_000_000L, 4_000_000_000L));
     }
 
     @Override
@@ -74,13 +110,14 @@ final class ElasticRun implements AutoCloseable {
         world.close();
     }
 
-    private void run() {
+    private Outcome run() {
         openBanks();
         world.env().tasks().start("reshape", this::reshape);
         List<NodeId> machines = Stream.concat(Cluster.NODES.stream(), SPARES.stream()).toList();
         workers.workThroughFaults(machines, this::awaitReshaped);
 
         Cluster.Node last = cluster.node(SPARES.getLast());
+        awaitMerged();
         new BankClosing(world, last).judge(book);
         world.run(
                 last.env(),
@@ -93,6 +130,37 @@ final class ElasticRun implements AutoCloseable {
         assertThat(book.committed()).as("transfers that committed").isPositive();
         assertThat(sqlBook.committed()).as("SQL transfers that committed").isPositive();
         HaltJudge.judge(world, plan);
+
+        return new Outcome(
+                merges(),
+                mergesInFaults,
+                cluster.everCounted("quorate_region_aborted_merges_total"));
+    }
+
+    /// Where regions cannot split by themselves, they all end up as one, and no node keeps a replica of another.
+    private void awaitMerged() {
+        boolean splitsItself =
+                reshaping.requestsPerSecondMax() > 0
+                        || reshaping.regionBytesMax() < SplitConfig.STANDARD.regionBytesMax();
+        boolean isDone = false;
+        for (int second = 0; second < RESHAPED_WITHIN.toSeconds() && !isDone; second++) {
+            world.runFor(Duration.ofSeconds(1));
+            isDone =
+                    merges() > 0
+                            && (splitsItself
+                                    || cluster.running().stream()
+                                            .allMatch(ElasticRun::holdsOneRegion));
+        }
+        assertThat(isDone).as("regions merge: %s; %s; %s", reshaping, plan, cluster).isTrue();
+    }
+
+    private static boolean holdsOneRegion(Cluster.Node node) {
+        return Cluster.groupsOf(node).stream().filter(group -> !group.members().isEmpty()).count()
+                == 2;
+    }
+
+    private long merges() {
+        return cluster.everCounted("quorate_region_merges_total");
     }
 
     private void openBanks() {
@@ -130,6 +198,7 @@ final class ElasticRun implements AutoCloseable {
     }
 
     private void awaitReshaped() {
+        mergesInFaults = merges();
         boolean isDone = false;
         for (int second = 0; second < RESHAPED_WITHIN.toSeconds() && !isDone; second++) {
             world.runFor(Duration.ofSeconds(1));
@@ -176,9 +245,9 @@ final class ElasticRun implements AutoCloseable {
         work.forEach((kind, once) ->
                 started.add(new Worker(world, node.env(), kind + " " + name, thinkNanosMax, once)));
         LeaderMover mover = new LeaderMover(node, choice);
-        BooleanSupplier reshaping =
+        BooleanSupplier reshape =
                 () -> movesLeaders && choice.chance(0.5) ? mover.move() : split(node, choice);
-        started.add(new Worker(world, node.env(), "splits " + name, 8 * thinkNanosMax, reshaping));
+        started.add(new Worker(world, node.env(), "splits " + name, 4 * thinkNanosMax, reshape));
         workers.started(node.id(), started);
     }
 
@@ -193,12 +262,14 @@ final class ElasticRun implements AutoCloseable {
                     default -> ListAppendClient.key(choice.nextInt(ListAppendClient.LISTS));
                 };
         try {
-            List<RegionId> ids = List.of(new RegionId(node.tso().meta().allocateIds(1)));
+            // New ids for each try: these regions may merge again before a request is repeated.
+            Supplier<List<RegionId>> ids =
+                    () -> List.of(new RegionId(node.tso().meta().allocateIds(1)));
             node.router()
                     .send(
                             key,
                             SPLIT_NANOS,
-                            header -> new RegionRequest.Split(header, List.of(key), ids));
+                            header -> new RegionRequest.Split(header, List.of(key), ids.get()));
             return true;
         } catch (QuorateException error) {
             Statements.checkAborted(error);

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.QuorateSql;
 import io.quorate.txn.api.GarbageConfig;
 import java.util.Map;
@@ -41,6 +42,11 @@ public final class Engines {
     @Nullable ReplicaPolicy policyOf(NodeId node) {
         QuorateSql engine = engines.get(node);
         return engine == null ? null : engine.replicaPolicy();
+    }
+
+    MergePolicy mergePolicyOf(NodeId node) {
+        QuorateSql engine = engines.get(node);
+        return engine == null ? (_, _, _) -> false : engine.mergePolicy();
     }
 
     /// A new session on a node that has opened. Where the node cannot have one yet, it is asked again.

@@ -1,45 +1,27 @@
 package io.quorate.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.GroupStatus;
-import io.quorate.raftstore.api.NodeStatus;
-import io.quorate.sim.SimWorld;
+import io.quorate.region.SplitConfig;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// What an operator does to a cluster of five nodes, through SQL and without faults.
-class NodesSimTest {
+class NodesSimTest extends SqlOnNodes {
     private static final NodeId FOURTH = new NodeId(4);
     private static final NodeId FIFTH = new NodeId(5);
 
-    private final SimWorld world = new SimWorld(1);
-    private final Engines engines = new Engines();
-    private final Cluster cluster = new Cluster(world, engines::start);
-
-    @BeforeEach
-    void open() {
-        cluster.replicateBy(engines::policyOf);
-        await("the nodes open", cluster::isOpen);
-        run(1, "CREATE TABLE t (id INT PRIMARY KEY)");
-        run(1, "INSERT INTO t SELECT generate_series(1, 100)");
-    }
-
-    @AfterEach
-    void close() {
-        world.close();
+    NodesSimTest() {
+        super(SplitConfig.STANDARD);
     }
 
     @Test
@@ -147,6 +129,41 @@ class NodesSimTest {
                 .isEqualTo("100 1");
     }
 
+    @Test
+    void theClusterVersionRisesWhenTheLastOldNodeIsUpgradedOrRemoved() {
+        VersionRange old = VersionRange.SUPPORTED;
+        VersionRange next = new VersionRange(old.newest(), old.newest() + 1);
+        join(FOURTH);
+        restartAs(1, next);
+        restartAs(2, next);
+        restartAs(1, old);
+        restartAs(3, next);
+        restartAs(1, next);
+        cluster.retire(FOURTH);
+        world.runFor(Duration.ofSeconds(5));
+        assertThat(maps().map(ClusterMap::version))
+                .as("a node that is down")
+                .containsOnly(old.newest());
+
+        run(1, "ALTER NODE 4 DECOMMISSION");
+        await("the version rises", () -> maps().allMatch(map -> map.version() == next.newest()));
+
+        Cluster.Node first = cluster.node(new NodeId(1));
+        world.run(
+                first.env(),
+                () ->
+                        assertThatThrownBy(() -> first.tso().registry().admit("old", "", old))
+                                .hasMessageContaining(
+                                        "the cluster runs at version " + next.newest()));
+        VersionRange afterNext = new VersionRange(next.newest(), next.newest() + 1);
+        for (int node = 1; node <= 3; node++) {
+            assertThat(maps().map(ClusterMap::version)).containsOnly(next.newest());
+            restartAs(node, afterNext);
+        }
+        assertThat(maps().map(ClusterMap::version)).containsOnly(afterNext.newest());
+        assertThat(sql(2, "SELECT count(*) FROM t")).isEqualTo("101");
+    }
+
     /// Prints the figure of `docs/scale.md`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
@@ -175,94 +192,27 @@ class NodesSimTest {
                         + " s");
     }
 
-    private void join(NodeId... spares) {
-        Administrator administrator = new Administrator(world, cluster);
-        for (NodeId spare : spares) {
-            cluster.addSpare(spare);
-            world.run(world.env(), () -> administrator.join(spare));
-        }
+    private void restartAs(int node, VersionRange versions) {
+        cluster.restartAs(new NodeId(node), versions);
         await(
-                "all see each other",
+                "the others go on",
+                () ->
+                        sql(
+                                        node % 3 + 1,
+                                        "INSERT INTO t VALUES (0) ON CONFLICT (id) DO UPDATE SET id = 0")
+                                .isEmpty());
+        await(
+                "all know its release",
                 () ->
                         cluster.isOpen()
-                                && cluster.running().stream()
-                                        .allMatch(node ->
-                                                node.raft().nodes().stream()
-                                                                .filter(other ->
-                                                                        other.liveness()
-                                                                                == NodeStatus
-                                                                                        .Liveness
-                                                                                        .LIVE)
-                                                                .count()
-                                                        == cluster.running().size()));
+                                && maps().allMatch(map ->
+                                        map.nodes()
+                                                .get(new NodeId(node))
+                                                .versions()
+                                                .equals(versions)));
     }
 
-    private NodeStatus status(NodeId node) {
-        return cluster.node(node).raft().nodes().stream()
-                .filter(each -> each.node().id().equals(node))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /// How many voters each group with a leader has, in the order of their ids; 0 while they change.
-    private List<Integer> voters() {
-        return groups().filter(GroupStatus::leading)
-                .sorted(Comparator.comparing(GroupStatus::group))
-                .map(GroupStatus::members)
-                .map(members ->
-                        members.all().equals(members.voters()) ? members.voters().size() : 0)
-                .toList();
-    }
-
-    private Stream<GroupStatus> groups() {
-        return cluster.running().stream().flatMap(node -> Cluster.groupsOf(node).stream());
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        await(what, Duration.ofMinutes(1), condition);
-    }
-
-    private void await(String what, Duration most, BooleanSupplier condition) {
-        long deadline = world.nowNanos() + most.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (world.nowNanos() > deadline) {
-                throw new AssertionError("not within " + most + ": " + what + "; " + cluster);
-            }
-            world.runFor(Duration.ofMillis(250));
-        }
-    }
-
-    private void run(int gateway, String... statements) {
-        assertThat(sql(gateway, statements)).isEmpty();
-    }
-
-    /// In a session of its own: the rows of the last statement, or the first error.
-    private String sql(int gateway, String... statements) {
-        Cluster.Node node = cluster.node(new NodeId(gateway));
-        SqlConversation session = world.call(node.env(), () -> engines.converse(node));
-        String result = execute(node, session, statements);
-        world.run(node.env(), session::close);
-        return result;
-    }
-
-    private String execute(Cluster.Node node, SqlConversation session, String... statements) {
-        return world.call(
-                node.env(),
-                () -> {
-                    try {
-                        List<@Nullable Object[]> rows = List.of();
-                        for (String statement : statements) {
-                            rows = session.execute(statement);
-                        }
-                        return rows.stream()
-                                .map(row ->
-                                        Stream.of(row)
-                                                .map(String::valueOf)
-                                                .collect(Collectors.joining(" ")))
-                                .collect(Collectors.joining("\n"));
-                    } catch (QuorateException error) {
-                        return error.code().sqlState() + " " + error.message();
-                    }
-                });
+    private Stream<ClusterMap> maps() {
+        return cluster.running().stream().map(node -> node.tso().registry().map());
     }
 }

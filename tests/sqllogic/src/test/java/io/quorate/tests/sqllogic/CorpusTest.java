@@ -57,7 +57,8 @@ class CorpusTest {
                                                 "quorate.regionBytes",
                                                 SplitConfig.STANDARD.regionBytesMax()),
                                         0,
-                                        100_000_000L),
+                                        100_000_000L,
+                                        1_000_000_000L),
                                 StorageConfig.STANDARD.memoryBytes()));
         port = cluster.listen(HOST, 0, true).getFirst();
     }

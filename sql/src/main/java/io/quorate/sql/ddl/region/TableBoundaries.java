@@ -1,0 +1,35 @@
+package io.quorate.sql.ddl.region;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.MergePolicy;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.row.Keys;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The boundaries that tables need: those of SPLIT AT, for as long as the table or index keeps its keys, and those
+/// between different numbers of replicas.
+///
+/// @param catalogs gives null until this node has loaded one; then nothing merges
+public record TableBoundaries(Supplier<@Nullable Catalog> catalogs) implements MergePolicy {
+    @Override
+    public boolean allows(KeyRange left, KeyRange right, boolean isManual) {
+        Catalog catalog = catalogs.get();
+        if (catalog == null || (isManual && isInUse(catalog, right.start()))) {
+            return false;
+        }
+        ReplicaPolicy replicas = TableReplicas.policyOf(catalog);
+        return replicas.replicasOf(new KeySpan(left.start(), left.end()))
+                == replicas.replicasOf(new KeySpan(right.start(), right.end()));
+    }
+
+    private static boolean isInUse(Catalog catalog, ByteSlice key) {
+        return !key.startsWith(Keys.ROWS)
+                || catalog.tables().stream()
+                        .flatMap(table -> Keys.prefixesOf(table).stream())
+                        .anyMatch(key::startsWith);
+    }
+}
