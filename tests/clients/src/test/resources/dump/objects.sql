@@ -116,6 +116,7 @@ ALTER VIEW by_key OWNER TO dump_owner;
 ALTER TYPE mood OWNER TO dump_owner;
 GRANT USAGE ON SCHEMA sales TO dump_reader;
 GRANT SELECT, INSERT ON customer TO dump_reader WITH GRANT OPTION;
+GRANT SELECT ON customer TO dump_owner;
 GRANT UPDATE (name) ON customer TO dump_reader;
 GRANT SELECT ON rich, event_north TO PUBLIC;
 GRANT USAGE ON SEQUENCE ticket TO dump_reader;

@@ -181,7 +181,7 @@ public final class DefinitionBinder {
             new ExpressionBinder(binding, new TableExpressions(binding).scopeOf(table), Place.CHECK)
                     .bind(expression);
         }
-        return deparser(resolution).expression(expression, table == null ? "" : table.name());
+        return deparser(resolution).expression(expression, table);
     }
 
     /// The type of a stored expression over a table.

@@ -60,7 +60,7 @@ public record ListedTable(
     }
 
     /// @param oids the derived ones so far
-    /// @param names the derived ones so far, each with its schema
+    /// @param names those of partitions' indexes so far, each with its schema
     private record Lister(
             Schema schema, List<ListedTable> listed, Set<Long> oids, Set<List<String>> names) {
         void add(TableDescriptor stored) {
@@ -72,8 +72,13 @@ public record ListedTable(
             Map<Long, PartitionIndex.Own> owned = new HashMap<>();
             for (TablePart part : parts) {
                 for (PartitionIndex index : part.partition().indexes()) {
-                    if (index instanceof PartitionIndex.Own own) {
+                    IndexDescriptor named = stored.index(index.index());
+                    if (named != null && index instanceof PartitionIndex.Own own) {
                         owned.put(own.index(), own);
+                        names.add(List.of(part.schema(), named.name()));
+                    } else if (named != null
+                            && index instanceof PartitionIndex.Inherited inherited) {
+                        names.add(List.of(part.schema(), inherited.name()));
                     }
                 }
             }
@@ -212,7 +217,7 @@ public record ListedTable(
             for (PartitionIndex entry : part.partition().indexes()) {
                 if (entry instanceof PartitionIndex.Inherited named
                         && named.index() == index.oid()
-                        && isFree(part, named.name())) {
+                        && !schema.isTaken(part.schema(), named.name())) {
                     return RecordCopy.of(index.withName(named.name()))
                             .set(IndexDescriptor::oid)
                             .to(named.oid())

@@ -244,6 +244,7 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         keys.forEach(key -> parts.add("(" + key + ") IS NOT NULL"));
         parts.add(beyond(range.from(), 0, ">", ">=", -1));
         parts.add(beyond(range.to(), 0, "<", "<", 1));
+        parts.removeIf("true"::equals);
         return "(" + String.join(" AND ", parts) + ")";
     }
 

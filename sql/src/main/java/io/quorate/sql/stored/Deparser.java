@@ -39,7 +39,7 @@ public final class Deparser {
     private final SessionFormat format;
     private final Resolution resolution;
     private @Nullable QueryDeparser queries;
-    private String ownTable = "";
+    private @Nullable TableDescriptor ownTable;
 
     /// @param resolution of the tree to be deparsed; an expression may have an empty one, and is then shown
     ///     without implicit casts
@@ -51,8 +51,8 @@ public final class Deparser {
         this.resolution = resolution;
     }
 
-    /// @param table the name of the table that the expression belongs to
-    public Expression expression(Expression expression, String table) {
+    /// @param table that the expression belongs to; null for one of a domain
+    public Expression expression(Expression expression, @Nullable TableDescriptor table) {
         ownTable = table;
         return shown(expression);
     }
@@ -81,7 +81,7 @@ public final class Deparser {
         }
         return element(
                 new Deparser(schema, searchPath, format, new Resolution())
-                        .expression(Parser.parseExpression(sql), table.name()),
+                        .expression(Parser.parseExpression(sql), table),
                 true);
     }
 
@@ -255,7 +255,8 @@ public final class Deparser {
         return switch (BoundSql.read(call)) {
             case BoundSql.Value value -> constant(value.decode(schema));
             case BoundSql.CompositeRow row -> visit(row.row(schema));
-            case BoundSql.OwnRow _ -> new Expression.Star(List.of(ownTable), 0);
+            case BoundSql.OwnRow _ ->
+                    new Expression.Star(List.of(ownTable == null ? "" : ownTable.name()), 0);
             case BoundSql.Expansion expansion -> visit(expansion.call());
             case BoundSql.PartitionValue value -> new Expression.StringLiteral(value.text(), 0);
             case null ->
@@ -302,7 +303,18 @@ public final class Deparser {
                         && cast.operand() == resolution.values.get(operand)
                         && isScalar(cast.type())
                 ? castTo(shown(operand), cast.type())
-                : shown(operand);
+                : asBaseType(operand);
+    }
+
+    /// Operators and functions take a column of a domain as its base type.
+    private Expression asBaseType(Expression operand) {
+        ColumnDescriptor column =
+                ownTable != null && operand instanceof Expression.ColumnReference reference
+                        ? ownTable.column(reference.last())
+                        : null;
+        return column == null || column.domain() == 0
+                ? shown(operand)
+                : castTo(shown(operand), column.type().withTypmod(-1));
     }
 
     private Expression inList(Condition.InList list) {

@@ -74,6 +74,16 @@ public final class PostgresServer implements AutoCloseable {
         return Optional.of(server);
     }
 
+    /// The path of one of PostgreSQL's programs, such as `pg_dump`.
+    public static Path program(String name) {
+        return PROGRAMS.resolve(name);
+    }
+
+    /// What `--host` takes; the port is the default one.
+    public String host() {
+        return folder.toString();
+    }
+
     public PostgresConnection connect() throws IOException {
         return new PostgresConnection(folder.resolve(".s.PGSQL.5432"));
     }

@@ -2,11 +2,16 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import io.quorate.txn.api.Graveyard;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,6 +55,59 @@ class GraveyardTest {
         session.close();
         look();
         assertThat(look()).hasSize(1);
+    }
+
+    @Test
+    void aDroppedDatabaseLeavesOnlyDeadRows() {
+        run("CREATE DATABASE other");
+        run("CREATE TABLE kept AS SELECT 1 AS x");
+        try (Session other = engine.open(QuorateSql.SUPERUSER, "other", Map.of())) {
+            Statements.run(
+                    other,
+                    "CREATE TABLE a (id serial PRIMARY KEY, n int UNIQUE); INSERT INTO a (n) VALUES (1)");
+            Statements.run(other, "ALTER SEQUENCE a_id_seq RESTART 5");
+            Statements.run(other, "INSERT INTO a (n) VALUES (2)");
+        }
+        look();
+        assertThat(look()).isEmpty();
+        run("DROP DATABASE other");
+        look();
+        assertThat(look()).as("rows and index").hasSize(2);
+        Transaction reader =
+                node.store()
+                        .begin(
+                                new TransactionOptions(
+                                        Isolation.READ_COMMITTED,
+                                        LockMode.PESSIMISTIC,
+                                        true,
+                                        false,
+                                        0));
+        for (String prefix : List.of("ma", "mb")) {
+            try (Transaction.RowCursor rows =
+                    reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 0)) {
+                assertThat(rows.next()).as("descriptors and counters under %s", prefix).isNull();
+            }
+        }
+        reader.rollback();
+    }
+
+    @Test
+    void theFirstDatabaseStaysDroppedAndTakesNoOtherWithIt() {
+        run("CREATE TABLE a AS SELECT 1 AS x; CREATE ROLE stays");
+        session.close();
+        try (Session other = engine.open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
+            Statements.run(other, "CREATE TABLE b AS SELECT 1 AS x");
+            Statements.run(other, "DROP DATABASE quorate");
+        }
+        look();
+        assertThat(look()).hasSize(1);
+        try (Session restarted = node.engine().open(QuorateSql.SUPERUSER, "postgres", Map.of())) {
+            assertThat(
+                            SessionScriptTest.answer(
+                                    restarted,
+                                    "SELECT x, 'stays'::regrole, (SELECT count(*) FROM pg_database) FROM b"))
+                    .endsWith("1|stays|3");
+        }
     }
 
     private List<KeyRange> look() {

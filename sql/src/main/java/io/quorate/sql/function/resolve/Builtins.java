@@ -33,6 +33,7 @@ import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.system.CatalogCalls;
 import io.quorate.sql.function.system.EnumFunctions;
 import io.quorate.sql.function.system.Identifiers;
+import io.quorate.sql.function.system.InformationFunctions;
 import io.quorate.sql.function.system.ModifierFunctions;
 import io.quorate.sql.function.system.SystemFunctions;
 import io.quorate.sql.function.system.UuidFunctions;
@@ -80,6 +81,7 @@ final class Builtins {
         JsonPathFunctions.register(registry);
         SystemFunctions.register(registry);
         UuidFunctions.register(registry);
+        InformationFunctions.register(registry);
         UnsignedFunctions.register(registry);
         MoneyFunctions.register(registry);
         CatalogCalls.register(registry);

@@ -43,6 +43,7 @@ final class Tables {
         rows.addAll(rows("range-functions.tsv"));
         rows.addAll(rows("network-functions.tsv"));
         rows.addAll(rows("extension-functions.tsv"));
+        rows.addAll(rows("information-functions.tsv"));
         for (String[] row : rows) {
             SqlFunction.Binding binding =
                     Check.present(registry.functionNamed(row[8]), "implemented: " + row[8]);

@@ -16,19 +16,13 @@ import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
+import io.quorate.sql.type.DeclaredSize;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.Typmods;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// information_schema.columns.
 public final class InformationColumns {
-    /// What `text` and its kin can hold, as PostgreSQL says it.
-    private static final int OCTETS_MAX = 1 << 30;
-
-    private static final int BYTES_PER_CHARACTER_MAX = 4;
-    private static final int SECONDS_PRECISION = 6;
 
     private final List<Shape> systemRelations;
 
@@ -197,74 +191,13 @@ public final class InformationColumns {
 
     /// Lengths and precisions as far as the type has them.
     private static void setSizes(RowSet.Row row, SqlType type) {
-        switch (type.kind()) {
-            case INT2, INT4, INT8 -> setPrecision(row, type.lengthBytes() * 8, 2, 0L);
-            case FLOAT4 -> setPrecision(row, 24, 2, null);
-            case FLOAT8 -> setPrecision(row, 53, 2, null);
-            case NUMERIC -> setNumeric(row, type.typmod());
-            case VARCHAR, BPCHAR -> setLength(row, type.typmod());
-            case BIT, VARBIT -> {
-                if (type.typmod() >= 0) {
-                    row.set("character_maximum_length", type.typmod());
-                }
-            }
-            case TEXT -> row.set("character_octet_length", OCTETS_MAX);
-            case DATE -> row.set("datetime_precision", 0);
-            case TIME, TIMETZ, TIMESTAMP, TIMESTAMPTZ ->
-                    row.set(
-                            "datetime_precision",
-                            type.typmod() < 0 ? SECONDS_PRECISION : type.typmod());
-            case INTERVAL ->
-                    row.set("datetime_precision", Typmods.intervalPrecision(type.typmod()));
-            case BOOL,
-                    OID,
-                    UNSIGNED8,
-                    MONEY,
-                    CHAR,
-                    NAME,
-                    UNKNOWN,
-                    BYTEA,
-                    UUID,
-                    ENUM,
-                    JSON,
-                    JSONB,
-                    JSONPATH,
-                    ARRAY,
-                    VECTOR -> {
-                // Nothing to say of their sizes.
-            }
-            case CUSTOM, RANGE, MULTIRANGE -> {
-                // Nothing to say of their sizes.
-            }
-            case RECORD, VOID, PSEUDO -> {
-                // No column has such a type.
-            }
-        }
-    }
-
-    private static void setNumeric(RowSet.Row row, int typmod) {
-        row.set("numeric_precision_radix", 10);
-        if (typmod >= 0) {
-            setPrecision(
-                    row, Typmods.numericPrecision(typmod), 10, (long) Typmods.numericScale(typmod));
-        }
-    }
-
-    private static void setPrecision(
-            RowSet.Row row, int precision, int radix, @Nullable Long scale) {
-        row.set("numeric_precision", precision)
-                .set("numeric_precision_radix", radix)
-                .set("numeric_scale", scale);
-    }
-
-    private static void setLength(RowSet.Row row, int typmod) {
-        if (typmod < 0) {
-            row.set("character_octet_length", OCTETS_MAX);
-        } else {
-            int length = Typmods.length(typmod);
-            row.set("character_maximum_length", length)
-                    .set("character_octet_length", (long) length * BYTES_PER_CHARACTER_MAX);
-        }
+        DeclaredSize size = DeclaredSize.of(type);
+        row.set("character_maximum_length", size.characters())
+                .set("character_octet_length", size.octets())
+                .set("numeric_precision", size.precision())
+                .set("numeric_precision_radix", size.radix())
+                .set("numeric_scale", size.scale())
+                .set("datetime_precision", size.fractionalDigits());
     }
 
     private static void setIdentity(

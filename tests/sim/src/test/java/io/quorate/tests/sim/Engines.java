@@ -51,12 +51,15 @@ public final class Engines {
 
     /// A new session on a node that has opened. Where the node cannot have one yet, it is asked again.
     public SqlConversation converse(Cluster.Node node) {
+        return converse(node, QuorateSql.DATABASE);
+    }
+
+    public SqlConversation converse(Cluster.Node node, String database) {
         QuorateSql engine =
                 Check.present(engines.get(node.id()), "a node that is used has an engine");
         while (true) {
             try {
-                return new SqlConversation(
-                        engine.open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of()));
+                return new SqlConversation(engine.open(QuorateSql.SUPERUSER, database, Map.of()));
             } catch (QuorateException refused) {
                 Statements.checkAborted(refused);
                 node.env().tasks().sleepNanos(PAUSE_NANOS);

@@ -11,6 +11,7 @@ import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
@@ -26,9 +27,14 @@ final class Scenario implements AutoCloseable {
     private final Cluster cluster = new Cluster(world, engines::start);
 
     Connection connect(int gateway) {
+        return connect(gateway, QuorateSql.DATABASE);
+    }
+
+    Connection connect(int gateway, String database) {
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
         Cluster.Node node = cluster.node(new NodeId(gateway));
-        return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
+        return new Connection(
+                node.env(), world.call(node.env(), () -> engines.converse(node, database)));
     }
 
     SimMachine machine(int node) {
@@ -94,6 +100,10 @@ final class Scenario implements AutoCloseable {
         private Connection(Env env, SqlConversation sql) {
             this.env = env;
             this.sql = sql;
+        }
+
+        void disconnect() {
+            world.run(env, sql::close);
         }
 
         /// The rows of the last statement, or the SQLSTATE of the first that fails.
