@@ -12,6 +12,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
@@ -273,10 +274,19 @@ public final class RegionRouter implements RegionClient {
             };
         }
 
-        /// A lock that refused this try may be gone when an earlier one arrives: who gives up waiting for it must
-        /// not take the transaction for aborted.
+        /// What refused this try may be gone when an earlier one arrives, and an earlier one may have run before the safe
+        /// point passed: the coordinator must not take the transaction for aborted.
         private boolean mayYetCommit(RegionReply.Answer answer) {
-            return mayHaveRun && commitsAtOnce && answer.error() instanceof KeyError.Locked;
+            return mayHaveRun
+                    && commitsAtOnce
+                    && switch (answer.error()) {
+                        case KeyError.Locked _,
+                                KeyError.PessimisticLockNotFound _,
+                                KeyError.AlreadyExists _,
+                                KeyError.TooOld _ ->
+                                true;
+                        case null, default -> false;
+                    };
         }
 
         /// The leader; where it is unknown each replica between two pauses, this node's own first.
@@ -302,7 +312,7 @@ public final class RegionRouter implements RegionClient {
                     toSend instanceof RegionRequest.Prewrite
                             || toSend instanceof RegionRequest.PessimisticLock;
             commitsAtOnce =
-                    toSend instanceof RegionRequest.Prewrite prewrite && prewrite.onePhase();
+                    toSend instanceof RegionRequest.Prewrite prewrite && prewrite.computesCommit();
             long tryNanos = Math.min(retries.leftNanos(), TRY_NANOS);
             if (local != null && target.equals(env.node())) {
                 return new CallResult.Answered<>(local.handle(toSend, tryNanos));

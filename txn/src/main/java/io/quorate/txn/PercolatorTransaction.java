@@ -6,9 +6,10 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
@@ -16,19 +17,17 @@ import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
-import io.quorate.txn.buffer.KeyNumbers;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.buffer.WriteHorizon;
 import io.quorate.txn.commit.AbortReason;
 import io.quorate.txn.commit.CommitLimit;
 import io.quorate.txn.commit.CommitOutcome;
 import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
-import io.quorate.txn.lock.KeepAlive;
-import io.quorate.txn.lock.LockRequest;
-import io.quorate.txn.lock.LockTable;
 import io.quorate.txn.read.ProgramPieces;
+import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
 import io.quorate.txn.read.SnapshotReader;
 import java.util.ArrayList;
@@ -40,7 +39,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,29 +54,25 @@ final class PercolatorTransaction implements Transaction {
     private static final TransactionOptions STALE =
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
-    private static final long ABSENT = 1;
-    private static final long DELETED = 2;
-    private static final long NOT_NOTED = -1;
-
-    /// Inserted keys are locked so many at a time.
-    private static final int LOCKED_MAX = 1 << 15;
+    /// Keys whose locks a statement owes are locked when there are so many, or else at its end.
+    private static final int OWED_MAX = 1 << 15;
 
     private final Services services;
     private final TransactionOptions options;
-    private long lockTimeoutMillis;
-
     private final boolean pessimistic;
-
-    /// What the running statement inserted and [#endStatement] will lock: [#ABSENT] where the key must not
-    /// exist, or [#DELETED] by this transaction.
-    private final KeyNumbers inserted = new KeyNumbers();
-
     private final MutationBuffer buffer;
-    private final LockTable locks = new LockTable();
+    private final TransactionLocks locks;
+
+    /// The locks that the running statement owes: on what it inserted, and where it changed a key.
+    private final SortedMap<ByteSlice, RowLock> owed = new TreeMap<>();
+
+    /// Null unless the commit validates reads.
+    private final @Nullable ReadSet reads;
+
+    private final List<Savepoint> savepoints = new ArrayList<>(0);
     private final LongAdder keysRead = new LongAdder();
 
-    /// Keys to be locked at commit, in OPTIMISTIC mode, with the timestamp they were read at.
-    private final KeyNumbers noted = new KeyNumbers();
+    private record Savepoint(int writes, TransactionLocks.Mark locks) {}
 
     private volatile @Nullable TransactionAge age;
 
@@ -90,7 +84,7 @@ final class PercolatorTransaction implements Transaction {
 
     private @Nullable Timestamp read;
     private @Nullable SnapshotReader reader;
-    private @Nullable Timestamp parentStart;
+
     private int statementMark;
 
     /// Whether a lock was raised to a version that is newer than every timestamp we drew.
@@ -104,8 +98,14 @@ final class PercolatorTransaction implements Transaction {
     PercolatorTransaction(Services services, TransactionOptions options) {
         this.services = services;
         this.options = options;
-        this.lockTimeoutMillis = options.lockTimeoutMillis();
-        this.buffer = new MutationBuffer(services.memory());
+        this.buffer =
+                new MutationBuffer(
+                        services.memory(), () -> new SpillFile(services.env().disk(), start()));
+        this.locks = new TransactionLocks(services, options, buffer, this::age);
+        this.reads =
+                options.isolation() == Isolation.SERIALIZABLE && !options.readOnly()
+                        ? new ReadSet()
+                        : null;
 
         this.pessimistic = options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
     }
@@ -151,7 +151,7 @@ final class PercolatorTransaction implements Transaction {
 
     @Override
     public Timestamp readTimestamp() {
-        if (options.isolation() == Isolation.REPEATABLE_READ) {
+        if (options.isolation() != Isolation.READ_COMMITTED) {
             return imported == null ? start() : imported;
         }
         if (read == null) {
@@ -162,7 +162,7 @@ final class PercolatorTransaction implements Transaction {
 
     @Override
     public void setLockTimeout(long millis) {
-        lockTimeoutMillis = millis;
+        locks.setTimeout(millis);
     }
 
     @Override
@@ -173,7 +173,7 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public void beginStatement() {
         checkRunning();
-        inserted.clear();
+        owed.clear();
         statementMark = buffer.mark();
         newSnapshot();
     }
@@ -181,7 +181,7 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public void restartStatement() {
         checkRunning();
-        inserted.clear();
+        owed.clear();
         buffer.rollbackTo(statementMark);
         newSnapshot();
     }
@@ -267,18 +267,42 @@ final class PercolatorTransaction implements Transaction {
 
     private SnapshotReader reader() {
         if (reader == null) {
-            Timestamp snapshot = readTimestamp();
-            Supplier<Timestamp> source =
-                    services.faults().readLatest() ? services.oracle()::next : () -> snapshot;
-            reader =
-                    new SnapshotReader(
-                            services.calls(),
-                            services.resolver(),
-                            source,
-                            keysRead,
-                            () -> readsNearby);
+            reader = newReader(reads);
         }
         return reader;
+    }
+
+    private SnapshotReader newReader(@Nullable ReadSet recorded) {
+        Timestamp snapshot = readTimestamp();
+        Supplier<Timestamp> source =
+                services.faults().readLatest() ? services.oracle()::next : () -> snapshot;
+        return new SnapshotReader(
+                services.calls(),
+                services.resolver(),
+                source,
+                keysRead,
+                () -> readsNearby,
+                recorded);
+    }
+
+    @Override
+    public void countAsRead(KeyRange range) {
+        if (reads != null) {
+            reads.add(range);
+        }
+    }
+
+    private void countAsRead(ByteSlice key) {
+        if (reads != null) {
+            reads.add(key);
+        }
+    }
+
+    @Override
+    public void excludeFromValidation(KeyRange range) {
+        if (reads != null) {
+            reads.exclude(range);
+        }
     }
 
     @Override
@@ -315,20 +339,29 @@ final class PercolatorTransaction implements Transaction {
 
         @Override
         public @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait) {
+            return lock(key, RowLock.UPDATE, wait);
+        }
+
+        @Override
+        public @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
             if (buffer.isWrittenSince(key, horizon.mark())) {
                 return null;
             }
             // A later statement may have locked a version that the view does not see.
             boolean refresh =
-                    options.isolation() == Isolation.READ_COMMITTED && locks.forUpdate(key) != null;
+                    options.isolation() == Isolation.READ_COMMITTED && locks.held(key) != null;
             while (true) {
                 try {
                     ByteSlice seen = refresh ? get(key) : null;
                     if (refresh) {
                         newSnapshot();
                     }
-                    LockedRow row = PercolatorTransaction.this.lock(List.of(key), wait).getFirst();
-                    ByteSlice value = row.value();
+                    LockedRow row =
+                            PercolatorTransaction.this.lock(List.of(key), mode, wait).getFirst();
+                    ByteSlice value =
+                            mode == RowLock.KEY_SHARE && row.value() != null
+                                    ? get(key)
+                                    : row.value();
                     return row.skipped() || value == null
                             ? null
                             : new LatestRow(value, refresh && !value.equals(seen));
@@ -351,7 +384,7 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public void waitOnBehalfOf(Transaction parent) {
         // Without locks it is in no cycle, and its snapshot must not be drawn early.
-        parentStart = parent.hasTouched(KeyRange.ALL) ? parent.start() : null;
+        locks.waitAs(parent.hasTouched(KeyRange.ALL) ? parent.start() : null);
     }
 
     @Override
@@ -361,117 +394,124 @@ final class PercolatorTransaction implements Transaction {
 
     @Override
     public List<LockedRow> lock(List<ByteSlice> keys, WaitPolicy wait) {
+        List<LockedRow> rows = lock(keys, RowLock.UPDATE, wait);
+        locks.keep();
+        return rows;
+    }
+
+    @Override
+    public List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
         checkWritable();
-        Map<ByteSlice, LockedRow> rows = pessimistic ? lockNow(keys, wait) : note(keys);
+        SortedSet<ByteSlice> fresh = new TreeSet<>();
+        SortedSet<ByteSlice> known = new TreeSet<>();
+        for (ByteSlice key : keys) {
+            if (!pessimistic) {
+                locks.note(key, mode, readTimestamp());
+            }
+            (pessimistic && !locks.holds(key, mode) ? fresh : known).add(key);
+        }
+        Map<ByteSlice, LockedRow> taken =
+                fresh.isEmpty()
+                        ? Map.of()
+                        : locks.take(fresh, new HeldLock(mode, readTimestamp()), wait, null);
+        // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
+        // there either.
+        Map<ByteSlice, ByteSlice> values =
+                known.isEmpty()
+                        ? Map.of()
+                        : (reads == null ? reader() : newReader(null))
+                                .getAll(new ArrayList<>(known));
         List<LockedRow> inOrder = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
-            LockedRow row = Check.present(rows.get(key), "every asked key has a row");
+            LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
+            if (row.value() == null) {
+                // KEY SHARE does not keep an absent row from being inserted.
+                countAsRead(key);
+            }
             Write own = buffer.get(key);
             inOrder.add(own != null && !row.skipped() ? new LockedRow(false, own.value()) : row);
         }
         return inOrder;
     }
 
-    /// Locks what is not locked yet; a key that is was locked before and cannot have changed since.
-    private Map<ByteSlice, LockedRow> lockNow(List<ByteSlice> keys, WaitPolicy wait) {
-        SortedSet<ByteSlice> fresh = new TreeSet<>();
-        SortedSet<ByteSlice> held = new TreeSet<>();
-        for (ByteSlice key : keys) {
-            (locks.forUpdate(key) == null ? fresh : held).add(key);
-        }
-        SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
-        if (!fresh.isEmpty()) {
-            rows.putAll(lockFresh(new ArrayList<>(fresh), wait, null));
-        }
-        if (!held.isEmpty()) {
-            Map<ByteSlice, ByteSlice> values = reader().getAll(new ArrayList<>(held));
-            held.forEach(key -> rows.put(key, new LockedRow(false, values.get(key))));
-        }
-        return rows;
+    @Override
+    public @Nullable ByteSlice lockNewest(ByteSlice key) {
+        return lockNewest(key, RowLock.UPDATE);
     }
 
     @Override
-    public @Nullable ByteSlice lockNewest(ByteSlice key) {
+    public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
         checkWritable();
         if (!pessimistic) {
             ByteSlice value = get(key);
             if (value != null) {
-                note(key);
+                locks.note(key, mode, readTimestamp());
             }
             return value;
         }
         boolean inOneStep =
                 options.isolation() == Isolation.READ_COMMITTED
                         && buffer.get(key) == null
-                        && locks.forUpdate(key) == null;
+                        && locks.held(key) == null;
         if (!inOneStep) {
-            return get(key) == null ? null : lock(List.of(key), WaitPolicy.WAIT).getFirst().value();
+            return get(key) == null
+                    ? null
+                    : lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
         }
         // Any timestamp will do: the lock is raised to the version that it finds.
         Timestamp least = read == null ? start() : read;
-        LockedRow row =
-                Check.present(
-                        lockFresh(List.of(key), least, true, WaitPolicy.WAIT, null).get(key),
-                        "the asked key has a row");
+        ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
         keysRead.increment();
-        Timestamp lockedAt = locks.forUpdate(key);
-        if (lockedAt != null && lockedAt.isAfter(least)) {
+        HeldLock held = locks.held(key);
+        if (held != null && held.since().isAfter(least)) {
             lockedAhead = true;
             read = null;
             reader = null;
         }
-        return row.value();
+        return value;
     }
 
-    private SortedMap<ByteSlice, LockedRow> lockFresh(
-            List<ByteSlice> keys,
-            WaitPolicy wait,
-            @Nullable Function<ByteSlice, QuorateException> duplicate) {
-        return lockFresh(keys, readTimestamp(), false, wait, duplicate);
+    @Override
+    public void changesKeyOf(ByteSlice key) {
+        checkWritable();
+        if (pessimistic) {
+            owe(key, RowLock.UPDATE);
+        } else {
+            locks.note(key, RowLock.UPDATE, readTimestamp());
+        }
     }
 
-    private SortedMap<ByteSlice, LockedRow> lockFresh(
-            List<ByteSlice> keys,
-            Timestamp forUpdate,
-            boolean newest,
-            WaitPolicy wait,
-            @Nullable Function<ByteSlice, QuorateException> duplicate) {
-        keys.forEach(buffer::countLock);
-        TransactionAge running = age();
-        LockRequest request =
-                new LockRequest(
-                        running.start(),
-                        parentStart == null ? running.start() : parentStart,
-                        forUpdate,
-                        newest,
-                        options.isolation() == Isolation.READ_COMMITTED,
-                        wait,
-                        lockTimeoutMillis,
-                        () -> running.millis() + KeepAlive.FIRST_TTL_MILLIS,
-                        duplicate);
-        try {
-            return services.locker().lock(locks, keys, request);
-        } finally {
-            ByteSlice primary = locks.primary();
-            if (primary != null) {
-                services.keepAlive().watch(running.start(), primary, running::millis);
+    private void owe(ByteSlice key, RowLock mode) {
+        if (!locks.holds(key, mode)) {
+            owed.merge(key, mode, RowLock::orStronger);
+            if (owed.size() >= OWED_MAX) {
+                lockOwed();
             }
         }
     }
 
-    private Map<ByteSlice, LockedRow> note(List<ByteSlice> keys) {
-        keys.forEach(this::note);
-        Map<ByteSlice, ByteSlice> values = reader().getAll(new ArrayList<>(new TreeSet<>(keys)));
-        SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
-        keys.forEach(key -> rows.put(key, new LockedRow(false, values.get(key))));
-        return rows;
-    }
-
-    private void note(ByteSlice key) {
-        if (noted.get(key, NOT_NOTED) == NOT_NOTED) {
-            buffer.countLock(key);
-            noted.put(key, readTimestamp().value());
+    /// Takes the locks that the statement owes, the keys of a region in one request.
+    private void lockOwed() {
+        for (RowLock mode : List.of(RowLock.NO_KEY_UPDATE, RowLock.UPDATE)) {
+            List<ByteSlice> absent = new ArrayList<>();
+            List<ByteSlice> others = new ArrayList<>();
+            owed.forEach((key, wanted) -> {
+                if (wanted == mode && !locks.holds(key, mode)) {
+                    (buffer.mustNotExist(key) ? absent : others).add(key);
+                }
+            });
+            if (!absent.isEmpty()) {
+                locks.take(
+                        absent,
+                        new HeldLock(mode, readTimestamp()),
+                        WaitPolicy.WAIT,
+                        this::duplicateOf);
+            }
+            if (!others.isEmpty()) {
+                locks.take(others, new HeldLock(mode, readTimestamp()), WaitPolicy.WAIT, null);
+            }
         }
+        owed.clear();
     }
 
     // Writing.
@@ -486,6 +526,9 @@ final class PercolatorTransaction implements Transaction {
     public void delete(ByteSlice key) {
         checkWritable();
         write(key, null);
+        if (locks.held(key) != null) {
+            owe(key, RowLock.UPDATE);
+        }
     }
 
     @Override
@@ -498,9 +541,19 @@ final class PercolatorTransaction implements Transaction {
     /// A key that must not exist at commit must still not, whatever is written over it.
     private void write(ByteSlice key, @Nullable ByteSlice value) {
         Write before = buffer.get(key);
-        Timestamp lockedAt = locks.forUpdate(key);
-        Timestamp floor = lockedAt == null ? floorOver(before) : lockedAt;
+        HeldLock held = locks.held(key);
+        Timestamp floor =
+                held == null || held.mode() == RowLock.KEY_SHARE ? floorOver(before) : held.since();
+        noteReplaced(key, before);
         buffer.put(key, value, before == null ? null : before.duplicate(), floor);
+    }
+
+    /// A put over this transaction's deletion replaces the row, which must still conflict with KEY SHARE. In
+    /// pessimistic mode the deletion has seen to that.
+    private void noteReplaced(ByteSlice key, @Nullable Write before) {
+        if (!pessimistic && before != null && before.value() == null) {
+            locks.note(key, RowLock.UPDATE, before.floor());
+        }
     }
 
     /// Since when nobody else may have written a key. What this transaction wrote there before came from an
@@ -518,44 +571,24 @@ final class PercolatorTransaction implements Transaction {
         }
         // A row that this transaction deleted is one that it knows to exist.
         DuplicateError atCommit = before == null ? duplicate : before.duplicate();
-        if (pessimistic) {
-            if (locks.forUpdate(key) == null) {
-                inserted.put(key, before == null ? ABSENT : DELETED);
-            } else if (before == null && reader().get(key) != null) {
-                throw duplicate.of(key, value);
-            }
+        if (before == null
+                && locks.holds(key, RowLock.NO_KEY_UPDATE)
+                && reader().get(key) != null) {
+            throw duplicate.of(key, value);
         }
+        noteReplaced(key, before);
         buffer.put(key, value, atCommit, floorOver(before));
+        if (pessimistic) {
+            owe(key, RowLock.NO_KEY_UPDATE);
+        }
     }
 
     @Override
     public void endStatement() {
         checkRunning();
-        lockInserted(ABSENT);
-        lockInserted(DELETED);
-        inserted.clear();
-    }
-
-    /// Locks what the statement inserted, the keys of a region in one go: those that must not exist,
-    /// or those that this transaction deleted before.
-    private void lockInserted(long kind) {
-        List<ByteSlice> keys = new ArrayList<>();
-        for (ByteSlice key : inserted.keys()) {
-            if (inserted.get(key, 0) == kind && locks.forUpdate(key) == null) {
-                keys.add(key);
-                if (keys.size() == LOCKED_MAX) {
-                    lockInserted(keys, kind);
-                    keys = new ArrayList<>();
-                }
-            }
+        if (!owed.isEmpty()) {
+            lockOwed();
         }
-        if (!keys.isEmpty()) {
-            lockInserted(keys, kind);
-        }
-    }
-
-    private void lockInserted(List<ByteSlice> keys, long kind) {
-        lockFresh(keys, WaitPolicy.WAIT, kind == ABSENT ? this::duplicateOf : null);
     }
 
     @Override
@@ -571,18 +604,23 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public int savepoint() {
         checkRunning();
-        return buffer.mark();
+        Savepoint now = new Savepoint(buffer.mark(), locks.mark());
+        if (savepoints.isEmpty() || !savepoints.getLast().equals(now)) {
+            savepoints.add(now);
+        }
+        return savepoints.size() - 1;
     }
 
     @Override
     public void rollbackTo(int savepoint) {
         checkRunning();
-        inserted.clear();
-        buffer.rollbackTo(savepoint);
-        statementMark = Math.min(statementMark, savepoint);
-        if (age != null) {
-            services.locker().giveBackUnheard(locks, age.start());
-        }
+        owed.clear();
+        Savepoint target = savepoints.get(savepoint);
+        savepoints.subList(savepoint + 1, savepoints.size()).clear();
+        buffer.rollbackTo(target.writes());
+        statementMark = Math.min(statementMark, target.writes());
+        // The client has seen those rows, and no lock protects them any more.
+        locks.rollbackTo(target.locks(), startedAt(), this::countAsRead);
     }
 
     @Override
@@ -597,7 +635,7 @@ final class PercolatorTransaction implements Transaction {
 
     @Override
     public boolean hasTouched(KeyRange range) {
-        return buffer.hasWritesIn(range) || locks.mayHaveIn(range) || noted.hasKeysIn(range);
+        return buffer.hasWritesIn(range) || locks.mayHaveIn(range);
     }
 
     // Ending.
@@ -608,7 +646,7 @@ final class PercolatorTransaction implements Transaction {
         CommitLimit limit = new CommitLimit(maxCommit);
         if (buffer.isEmpty()) {
             try {
-                verifyLocks();
+                locks.verify();
                 return start();
             } finally {
                 rollback();
@@ -637,43 +675,13 @@ final class PercolatorTransaction implements Transaction {
         }
     }
 
-    /// Locks are lost with their leader. A prewrite would notice; without writes, they are requested
-    /// again at their original timestamps, which leaves no record for others to conflict with.
-    private void verifyLocks() {
-        if (locks.isEmpty()) {
-            return;
-        }
-        SortedMap<Timestamp, List<ByteSlice>> byTimestamp = new TreeMap<>();
-        for (ByteSlice key : locks.held()) {
-            byTimestamp
-                    .computeIfAbsent(
-                            Check.present(locks.forUpdate(key), "the key is held"),
-                            _ -> new ArrayList<>())
-                    .add(key);
-        }
-        try {
-            byTimestamp.forEach((at, keys) -> lockFresh(keys, at, false, WaitPolicy.NOWAIT, null));
-        } catch (QuorateException error) {
-            if (error.code() == ErrorCode.NEWER_ROW
-                    || error.code() == ErrorCode.LOCK_NOT_AVAILABLE) {
-                throw Conflicts.rolledBack(
-                        "a row lock was lost and another transaction took it", false);
-            }
-            throw error;
-        }
-    }
-
     @Override
     public void rollback() {
         if (!ended) {
             ended = true;
             buffer.release();
             if (age != null) {
-                // All of them, whatever they were raised to.
-                services.committer().giveBackLocks(age.start(), Timestamp.MAX, locks.held());
-                if (!locks.perhaps().isEmpty()) {
-                    services.committer().giveBackLocks(age.start(), Timestamp.MAX, locks.perhaps());
-                }
+                locks.giveBackAll(age.start());
             }
             stopRunning();
         }
@@ -690,32 +698,41 @@ final class PercolatorTransaction implements Transaction {
     }
 
     private CommitPlan plan(CommitLimit limit) {
-        List<Mutation> mutations = WriteSet.of(buffer, locks, noted);
-        ByteSlice primary = locks.primary();
-        if (primary == null) {
-            primary = mutations.getFirst().key();
-        }
+        WriteSet writes = WriteSet.of(buffer, locks);
+        ByteSlice held = locks.primary();
+        ByteSlice primary = held == null ? writes.keys().getFirst() : held;
         if (services.faults().lostSecondary()) {
-            ByteSlice only = primary;
-            mutations = mutations.stream().filter(one -> one.key().equals(only)).toList();
+            writes = writes.only(primary);
         }
+        List<KeyRange> unprotected =
+                reads == null
+                        ? List.of()
+                        : reads.without(key -> buffer.has(key) || locks.protectsValue(key));
         TransactionAge running = age();
         return new CommitPlan(
                 running.start(),
                 primary,
-                mutations,
-                commitAfter(),
-                !locks.isEmpty(),
+                writes.mutations(),
+                writes.keys(),
+                unprotected,
+                imported == null ? running.start() : imported,
+                commitAfter(!unprotected.isEmpty()),
+                held != null,
                 limit,
-                lockTimeoutMillis,
+                locks.timeoutMillis(),
                 running::millis);
     }
 
-    /// What the commit has to lie after. A region that computes it goes just past what it is told; the
-    /// oracle would not know of a commit that goes just past another computed one, and would still
-    /// give out timestamps before it. Hence a fresh one.
-    private Timestamp commitAfter() {
-        return lockedAhead ? services.oracle().next() : latestForUpdate();
+    /// What the commit has to lie after. A region that computes it goes just past what it is told. That needs a fresh
+    /// timestamp if the transaction spans statements: a snapshot taken between them, which has read other regions only,
+    /// must not see the commit. It also does after a lock on a computed version: the oracle would not know of a commit
+    /// that goes just past another computed one.
+    ///
+    /// @param validates whether the commit timestamp comes from the oracle in any case
+    private Timestamp commitAfter(boolean validates) {
+        return !validates && (lockedAhead || !options.autocommit())
+                ? services.oracle().next()
+                : latestForUpdate();
     }
 
     private Timestamp latestForUpdate() {
@@ -727,6 +744,7 @@ final class PercolatorTransaction implements Transaction {
         boolean rerun = options.autocommit();
         return switch (reason) {
             case AbortReason.Conflict(ByteSlice key) -> Conflicts.newerRow(key, rerun);
+            case AbortReason.ReadChanged(ByteSlice key) -> Conflicts.readChanged(key, rerun);
             case AbortReason.Exists(ByteSlice key) -> duplicateOf(key);
             case AbortReason.RolledBack(String why) -> Conflicts.rolledBack(why, rerun);
             case AbortReason.SchemaChanged() ->
@@ -741,7 +759,12 @@ final class PercolatorTransaction implements Transaction {
         };
     }
 
+    /// That the key exists is a read. If a SERIALIZABLE transaction has seen it absent, no serial order has both answers.
     private QuorateException duplicateOf(ByteSlice key) {
+        if (reads != null && reads.contains(key) && reader().get(key) == null) {
+            return Conflicts.readChanged(key, options.autocommit());
+        }
+        countAsRead(key);
         return Check.present(buffer.duplicateOf(key), "only an inserted key must not exist");
     }
 

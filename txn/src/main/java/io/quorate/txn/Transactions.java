@@ -1,18 +1,9 @@
 package io.quorate.txn;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
-import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionClient;
-import io.quorate.region.api.RegionClient.SendResult;
-import io.quorate.region.api.RegionReply;
-import io.quorate.region.api.RegionReply.Answer;
-import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StaleSnapshot;
-import io.quorate.region.api.TxnStatus;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.DetectorHost;
@@ -143,45 +134,6 @@ public final class Transactions implements TransactionManager {
     @Override
     public Outcome outcome(String token) {
         OutcomeToken asked = OutcomeToken.parse(token);
-        Timestamp now = services.oracle().next();
-        SendResult sent =
-                services.calls()
-                        .send(
-                                asked.primary(),
-                                RegionCalls.TIMEOUT_NANOS,
-                                header ->
-                                        new RegionRequest.CheckTxnStatus(
-                                                header,
-                                                asked.primary(),
-                                                asked.start(),
-                                                Timestamp.ZERO,
-                                                now,
-                                                true,
-                                                false));
-        return switch (sent) {
-            case SendResult.Answered(Answer answer) -> outcomeOf(answer);
-            case SendResult.Regroup() ->
-                    throw RegionCalls.unavailable(asked.primary(), "it is being split");
-            case SendResult.Unavailable(String why) ->
-                    throw RegionCalls.unavailable(asked.primary(), why);
-            case SendResult.Unknown(String why) ->
-                    throw RegionCalls.unavailable(asked.primary(), why);
-        };
-    }
-
-    private static Outcome outcomeOf(Answer answer) {
-        RegionReply.Status status = RegionCalls.as(RegionReply.Status.class, answer);
-        if (status.error() instanceof KeyError.TooOld) {
-            throw new QuorateException(
-                    ErrorCode.SNAPSHOT_TOO_OLD,
-                    "what became of that transaction is not kept any more");
-        }
-        return switch (Check.present(status.status(), "a question for a fate is answered")) {
-            case TxnStatus.Committed _ -> Outcome.COMMITTED;
-            case TxnStatus.RolledBack() -> Outcome.ABORTED;
-            case TxnStatus.PessimisticLockGone() -> Outcome.ABORTED;
-            case TxnStatus.Live _ -> Outcome.IN_PROGRESS;
-            case TxnStatus.Missing() -> Outcome.IN_PROGRESS;
-        };
+        return services.resolver().outcome(asked.primary(), asked.start());
     }
 }

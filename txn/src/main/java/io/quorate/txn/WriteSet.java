@@ -1,83 +1,96 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.buffer.KeyNumbers;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ListView;
-import io.quorate.txn.lock.LockTable;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction has to prewrite: its writes, and the rows it locked without writing them, so that
 /// those who did not wait for the lock find out at their own commit.
-final class WriteSet {
+///
+/// @param keys in order
+/// @param mutations of these keys
+record WriteSet(List<ByteSlice> keys, List<Mutation> mutations) {
     /// So many mutations are made once; of more, each is made whenever it is needed, and not kept.
     private static final int FEW = 1_000;
 
-    private final LockTable locks;
-    private final KeyNumbers noted;
+    private static final long FEW_BYTES = 1 << 20;
 
-    private WriteSet(LockTable locks, KeyNumbers noted) {
-        this.locks = locks;
-        this.noted = noted;
-    }
-
-    /// In key order.
-    ///
-    /// @param noted keys that an optimistic transaction means to lock, with the timestamp they were
-    ///     read at
-    static List<Mutation> of(MutationBuffer buffer, LockTable locks, KeyNumbers noted) {
-        WriteSet set = new WriteSet(locks, noted);
+    static WriteSet of(MutationBuffer buffer, TransactionLocks locks) {
         List<Write> writes = buffer.all();
-        List<Mutation> written = new ListView<>(writes.size(), i -> set.mutation(writes.get(i)));
-        SortedSet<ByteSlice> onlyLocked = new TreeSet<>();
-        for (List<ByteSlice> keys : List.of(locks.held(), noted.keys())) {
-            for (ByteSlice key : keys) {
-                Cancellation.step();
-                if (!buffer.has(key)) {
-                    onlyLocked.add(key);
-                }
-            }
-        }
-        if (onlyLocked.isEmpty()) {
-            return written.size() <= FEW ? List.copyOf(written) : written;
-        }
-        List<Mutation> all = new ArrayList<>(written);
-        onlyLocked.forEach(key -> all.add(set.mutation(key, null)));
-        all.sort(Comparator.comparing(Mutation::key));
-        return all;
+        List<ByteSlice> written = buffer.keys();
+        List<ByteSlice> onlyLocked = locks.keysBut(buffer::has);
+        int[] places = merge(written, onlyLocked);
+        List<ByteSlice> keys =
+                new ListView<>(
+                        places.length,
+                        i -> places[i] >= 0 ? written.get(places[i]) : onlyLocked.get(~places[i]));
+        List<Mutation> mutations =
+                new ListView<>(
+                        places.length,
+                        i ->
+                                mutation(
+                                        keys.get(i),
+                                        places[i] >= 0 ? writes.get(places[i]) : null,
+                                        locks));
+        return places.length <= FEW && buffer.requestBytes() <= FEW_BYTES
+                ? new WriteSet(List.copyOf(keys), List.copyOf(mutations))
+                : new WriteSet(keys, mutations);
     }
 
-    private Mutation mutation(Write write) {
-        return mutation(write.key(), write);
+    /// The part that concerns one of the keys.
+    WriteSet only(ByteSlice key) {
+        return new WriteSet(List.of(key), List.of(mutations.get(keys.indexOf(key))));
     }
 
-    private Mutation mutation(ByteSlice key, @Nullable Write write) {
+    /// The keys of both lists in order: an index into the first, or the complement of one into the second.
+    private static int[] merge(List<ByteSlice> first, List<ByteSlice> second) {
+        int[] places = new int[first.size() + second.size()];
+        int inFirst = 0;
+        int inSecond = 0;
+        for (int i = 0; i < places.length; i++) {
+            boolean takesFirst =
+                    inSecond == second.size()
+                            || (inFirst < first.size()
+                                    && first.get(inFirst).compareTo(second.get(inSecond)) < 0);
+            places[i] = takesFirst ? inFirst++ : ~inSecond++;
+        }
+        return places;
+    }
+
+    private static Mutation mutation(ByteSlice key, @Nullable Write write, TransactionLocks locks) {
         LockKind kind = LockKind.LOCK;
         ByteSlice value = ByteSlice.EMPTY;
-        boolean mustNotExist = false;
+        RowLock mode = RowLock.KEY_SHARE;
         Timestamp floor = Timestamp.MAX;
         if (write != null) {
             kind = write.value() == null ? LockKind.DELETE : LockKind.PUT;
             value = write.value() == null ? ByteSlice.EMPTY : write.value();
-            mustNotExist = write.mustNotExist();
+            mode = RowLock.of(kind);
             floor = write.floor();
         }
-        floor = Timestamp.min(floor, new Timestamp(noted.get(key, Timestamp.MAX.value())));
-        Timestamp lockedAt = locks.forUpdate(key);
-        if (lockedAt != null) {
-            // Nothing can have changed since, for the lock was there.
-            floor = lockedAt;
+        HeldLock noted = locks.noted(key);
+        if (noted != null) {
+            mode = mode.orStronger(noted.mode());
+            floor = Timestamp.min(floor, noted.since());
         }
-        return new Mutation(kind, key, value, mustNotExist, lockedAt != null, floor);
+        HeldLock held = locks.held(key);
+        if (held != null) {
+            mode = mode.orStronger(held.mode());
+            // The value cannot have changed since, unless the lock lets updates pass.
+            floor =
+                    held.mode() == RowLock.KEY_SHARE
+                            ? Timestamp.min(floor, held.since())
+                            : held.since();
+        }
+        return new Mutation(
+                kind, key, value, write != null && write.mustNotExist(), held != null, floor, mode);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
@@ -41,6 +42,11 @@ class CoordinatorDeathTest {
     @Test
     void anOptimisticTransactionOverThreeRegionsEndsWholeWhereverItsCoordinatorDies() {
         assertWholeWherever(TxnWorld.OPTIMISTIC, List.of("b", "c"), 3);
+    }
+
+    @Test
+    void aTwoPhaseTransactionEndsWholeWhereverItsCoordinatorDies() {
+        assertWholeWherever(TxnWorld.SERIALIZABLE, List.of("b", "c"), 3);
     }
 
     @Test
@@ -101,6 +107,10 @@ class CoordinatorDeathTest {
             Map<String, String> rows = cluster.read(2, KEYS);
             String where = "seed " + seed + ", died at " + killer.last + " with " + fate;
             assertThat(rows).as(where).isIn(BEFORE, AFTER);
+            // A reader that knows the outcome passes over further locks, and some are resolved
+            // behind it.
+            KEYS.forEach(key -> cluster.read(2, List.of(key)));
+            cluster.world().runFor(Duration.ofMillis(10));
             if (!acknowledged.isEmpty()) {
                 assertThat(rows).as("acknowledged, " + where).isEqualTo(AFTER);
             }
@@ -141,6 +151,7 @@ class CoordinatorDeathTest {
     private static Timestamp transfer(TxnWorld cluster, TransactionOptions options) {
         Transaction transaction = cluster.node(1).begin(options);
         transaction.beginStatement();
+        transaction.countAsRead(KeyRange.prefix(TxnWorld.key("z")));
         List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();
         transaction.lock(keys, WaitPolicy.WAIT);
         keys.forEach(key -> transaction.put(key, TxnWorld.key("1")));

@@ -245,8 +245,10 @@ class LockResolutionTest {
                 .start(
                         "commit",
                         () -> {
-                            Transaction transaction = cluster.node(node).begin(TxnWorld.OPTIMISTIC);
+                            Transaction transaction =
+                                    cluster.node(node).begin(TxnWorld.SERIALIZABLE);
                             transaction.beginStatement();
+                            transaction.get(TxnWorld.key("z"));
                             rows.forEach((key, value) ->
                                     transaction.put(TxnWorld.key(key), TxnWorld.key(value)));
                             transaction.commit(Timestamp.MAX);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
@@ -56,6 +57,12 @@ class UnknownOutcomeTest {
 
     @Test
     void whatATwoPhaseCommitIsToldComesTrue() {
+        Set<Told> told = tellAll(TxnWorld.SERIALIZABLE, List.of("b", "c"), 10);
+        assertThat(told).containsExactlyInAnyOrder(Told.values());
+    }
+
+    @Test
+    void whatAnAsyncCommitIsToldComesTrue() {
         Set<Told> told = tellAll(TxnWorld.OPTIMISTIC, List.of("b", "c"), 9);
         assertThat(told).containsExactlyInAnyOrder(Told.values());
     }
@@ -125,6 +132,7 @@ class UnknownOutcomeTest {
         Transaction transaction = cluster.node(1).begin(options);
         try {
             transaction.beginStatement();
+            transaction.countAsRead(KeyRange.prefix(TxnWorld.key("z")));
             List<ByteSlice> keys = KEYS.stream().map(TxnWorld::key).toList();
             transaction.lock(keys, WaitPolicy.WAIT);
             keys.forEach(key -> transaction.put(key, TxnWorld.key("1")));

@@ -27,7 +27,7 @@ public sealed interface KeyError {
     /// A reader pushed the transaction: it may not commit before `minCommit`.
     record CommitTooEarly(ByteSlice key, Timestamp minCommit) implements KeyError {}
 
-    /// A one-phase commit would lie after the schema lease.
+    /// A one-phase or async commit would lie after the schema lease.
     record CommitTooLate(Timestamp maxCommit) implements KeyError {}
 
     /// Commit or heartbeat found no lock of this transaction, and no commit of it either.

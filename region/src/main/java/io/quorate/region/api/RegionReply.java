@@ -48,6 +48,9 @@ public sealed interface RegionReply permits RegionError, RegionReply.Answer {
 
     record Status(@Nullable KeyError error, @Nullable TxnStatus status) implements Answer {}
 
+    /// @param resumeAt null when all spans are validated; else where to go on, inside one of them
+    record Validated(@Nullable KeyError error, @Nullable ByteSlice resumeAt) implements Answer {}
+
     record Locks(@Nullable KeyError error, List<LockInfo> locks) implements Answer {}
 
     /// @param settled how many locks were there

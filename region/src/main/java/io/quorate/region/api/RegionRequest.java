@@ -66,6 +66,9 @@ public sealed interface RegionRequest {
     /// already it says so before anything else. With `onePhase` all mutations of the transaction are
     /// here and are committed at once, at a timestamp the region chooses, not after `maxCommit`.
     /// Answered by [RegionReply.Prewritten].
+    ///
+    /// @param protocol with ASYNC the region chooses the locks' minimum commit timestamp in the same way
+    /// @param secondaries for the primary's lock of an async commit: all other keys, in order
     record Prewrite(
             RegionHeader header,
             List<Mutation> mutations,
@@ -74,7 +77,50 @@ public sealed interface RegionRequest {
             Timestamp forUpdate,
             long ttlMillis,
             boolean onePhase,
-            Timestamp maxCommit)
+            Timestamp maxCommit,
+            CommitProtocol protocol,
+            List<ByteSlice> secondaries)
+            implements RegionRequest {
+        public Prewrite(
+                RegionHeader header,
+                List<Mutation> mutations,
+                ByteSlice primary,
+                Timestamp start,
+                Timestamp forUpdate,
+                long ttlMillis,
+                boolean onePhase,
+                Timestamp maxCommit) {
+            this(
+                    header,
+                    mutations,
+                    primary,
+                    start,
+                    forUpdate,
+                    ttlMillis,
+                    onePhase,
+                    maxCommit,
+                    CommitProtocol.TWO_PHASE,
+                    List.of());
+        }
+
+        /// Whether the region computes a commit timestamp, so that this request may commit the transaction.
+        public boolean computesCommit() {
+            return onePhase || protocol == CommitProtocol.ASYNC;
+        }
+    }
+
+    /// Checks that a transaction would read the same at `commit` as it did at `snapshot`: no other one has a version
+    /// between them in the spans, nor a lock that may become one. Counts as a read at `commit`. The spans come in order,
+    /// without overlaps, and the first begins in the region. Answered by [RegionReply.Validated].
+    ///
+    /// @param resolved as of [Get]
+    record Validate(
+            RegionHeader header,
+            List<KeyRange> spans,
+            Timestamp start,
+            Timestamp snapshot,
+            Timestamp commit,
+            List<Timestamp> resolved)
             implements RegionRequest {}
 
     /// Takes pessimistic locks, waiting up to `waitMillis` for each holder (0: not at all). Refuses
@@ -84,6 +130,9 @@ public sealed interface RegionRequest {
     ///
     /// @param newest locks the newest version, however new, and raises `forUpdate` to it; a key
     ///     without a value is left alone
+    /// @param mode only locks and commits in a conflicting mode stand in the way
+    /// @param upgraded the weaker lock that the transaction has on each key; if that was lost and somebody made use
+    ///     of it, the answer is [KeyError.PessimisticLockNotFound]
     record PessimisticLock(
             RegionHeader header,
             List<ByteSlice> keys,
@@ -94,14 +143,53 @@ public sealed interface RegionRequest {
             long waitMillis,
             boolean mustNotExist,
             boolean newest,
-            boolean returnValues)
-            implements RegionRequest {}
+            boolean returnValues,
+            RowLock mode,
+            @Nullable HeldLock upgraded)
+            implements RegionRequest {
+        public PessimisticLock(
+                RegionHeader header,
+                List<ByteSlice> keys,
+                ByteSlice primary,
+                Timestamp start,
+                Timestamp forUpdate,
+                long ttlMillis,
+                long waitMillis,
+                boolean mustNotExist,
+                boolean newest,
+                boolean returnValues) {
+            this(
+                    header,
+                    keys,
+                    primary,
+                    start,
+                    forUpdate,
+                    ttlMillis,
+                    waitMillis,
+                    mustNotExist,
+                    newest,
+                    returnValues,
+                    RowLock.UPDATE,
+                    null);
+        }
+    }
 
     /// Gives pessimistic locks back that have a for-update timestamp up to `forUpdate`. Answered by
     /// [RegionReply.Done].
+    ///
+    /// @param keep the mode to which the locks are weakened instead; null to remove them
     record PessimisticRollback(
-            RegionHeader header, List<ByteSlice> keys, Timestamp start, Timestamp forUpdate)
-            implements RegionRequest {}
+            RegionHeader header,
+            List<ByteSlice> keys,
+            Timestamp start,
+            Timestamp forUpdate,
+            @Nullable RowLock keep)
+            implements RegionRequest {
+        public PessimisticRollback(
+                RegionHeader header, List<ByteSlice> keys, Timestamp start, Timestamp forUpdate) {
+            this(header, keys, start, forUpdate, null);
+        }
+    }
 
     /// Second phase. Committing what is committed succeeds. Answered by [RegionReply.Done].
     record Commit(RegionHeader header, List<ByteSlice> keys, Timestamp start, Timestamp commit)
@@ -124,6 +212,17 @@ public sealed interface RegionRequest {
             Timestamp now,
             boolean rollbackIfMissing,
             boolean resolvingPessimistic)
+            implements RegionRequest {}
+
+    /// Asks whether keys of an async commit are prewritten. Answered by [RegionReply.Status]: *live* with the highest
+    /// minimum commit timestamp if all are; *committed* or *rolled back* by a record; else *missing*, and the
+    /// transaction will commit after `caller` if at all. With `rollbackIfMissing` it is rolled back instead.
+    record CheckSecondaryLocks(
+            RegionHeader header,
+            List<ByteSlice> keys,
+            Timestamp start,
+            Timestamp caller,
+            boolean rollbackIfMissing)
             implements RegionRequest {}
 
     /// Settles locks of decided transactions: committed at `commit`, or rolled back where that is

@@ -1,18 +1,23 @@
 package io.quorate.region.api;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
+import java.util.List;
 
 /// The fate of a transaction as its primary key tells it.
 public sealed interface TxnStatus {
     /// It goes on; its commit will lie at `minCommit` or later.
     record Live(LockInfo lock, Timestamp minCommit) implements TxnStatus {}
 
+    /// The primary has an async commit lock: the locks of the other keys tell the rest.
+    record Async(LockInfo lock, List<ByteSlice> secondaries) implements TxnStatus {}
+
     record Committed(Timestamp commit) implements TxnStatus {}
 
     /// For ever, by a record.
     record RolledBack() implements TxnStatus {}
 
-    /// The primary's pessimistic lock ran out while a pessimistic lock was being resolved: it is gone
+    /// The primary's pessimistic lock ran out, or is missing, while a pessimistic lock was being resolved: it is gone
     /// without a record, and nothing of the transaction was prewritten there.
     record PessimisticLockGone() implements TxnStatus {}
 

@@ -16,6 +16,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.region.mvcc.LockCodes;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,6 +214,9 @@ public final class RegionCodecs {
         out.putVarLong(lock.ttlMillis());
         putTime(lock.forUpdate(), out);
         putTime(lock.minCommit(), out);
+        LockCodes.putMode(lock.mode(), out);
+        LockCodes.putProtocol(lock.protocol(), out);
+        putList(lock.sharers(), out, RegionCodecs::putTime);
     }
 
     static LockInfo getLock(ByteReader in) {
@@ -223,7 +227,10 @@ public final class RegionCodecs {
                 in.getBytes(),
                 in.getVarLong(),
                 getTime(in),
-                getTime(in));
+                getTime(in),
+                LockCodes.getMode(in),
+                LockCodes.getProtocol(in),
+                getList(in, RegionCodecs::getTime));
     }
 
     static <T> Codec<T> of(Put<T> put, Get<T> get) {

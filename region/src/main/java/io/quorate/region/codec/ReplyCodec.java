@@ -27,6 +27,7 @@ final class ReplyCodec implements Codec<RegionReply> {
     private static final int COLLECTED = 9;
     private static final int PROGRAM_RESULT = 10;
     private static final int RESOLVED = 11;
+    private static final int VALIDATED = 12;
     private static final int NOT_LEADER = 32;
     private static final int EPOCH_NOT_MATCH = 33;
     private static final int REGION_NOT_FOUND = 34;
@@ -41,6 +42,7 @@ final class ReplyCodec implements Codec<RegionReply> {
     private static final int ROLLED_BACK = 3;
     private static final int PESSIMISTIC_LOCK_GONE = 4;
     private static final int MISSING = 5;
+    private static final int ASYNC = 6;
 
     @Override
     public void write(RegionReply reply, ByteWriter out) {
@@ -72,6 +74,7 @@ final class ReplyCodec implements Codec<RegionReply> {
                     case RegionReply.Collected _ -> COLLECTED;
                     case RegionReply.ProgramResult _ -> PROGRAM_RESULT;
                     case RegionReply.Resolved _ -> RESOLVED;
+                    case RegionReply.Validated _ -> VALIDATED;
                 });
         RegionCodecs.putOptional(answer.error(), out, KeyErrorCodec::put);
         switch (answer) {
@@ -95,6 +98,8 @@ final class ReplyCodec implements Codec<RegionReply> {
                 RegionCodecs.putTime(locked.forUpdate(), out);
             }
             case RegionReply.Done _ -> {}
+            case RegionReply.Validated validated ->
+                    RegionCodecs.putOptional(validated.resumeAt(), out, RegionCodecs::putBytes);
             case RegionReply.Status status ->
                     RegionCodecs.putOptional(status.status(), out, ReplyCodec::putStatus);
             case RegionReply.Locks locks ->
@@ -137,6 +142,9 @@ final class ReplyCodec implements Codec<RegionReply> {
                             RegionCodecs.getOptional(in, RegionCodecs::getTime));
             case LOCKED ->
                     new RegionReply.Locked(error, getOptionals(in), RegionCodecs.getTime(in));
+            case VALIDATED ->
+                    new RegionReply.Validated(
+                            error, RegionCodecs.getOptional(in, RegionCodecs::getBytes));
             case DONE -> new RegionReply.Done(error);
             case STATUS ->
                     new RegionReply.Status(
@@ -222,6 +230,11 @@ final class ReplyCodec implements Codec<RegionReply> {
                 RegionCodecs.putLock(live.lock(), out);
                 RegionCodecs.putTime(live.minCommit(), out);
             }
+            case TxnStatus.Async async -> {
+                out.putByte(ASYNC);
+                RegionCodecs.putLock(async.lock(), out);
+                RegionCodecs.putList(async.secondaries(), out, RegionCodecs::putBytes);
+            }
             case TxnStatus.Committed committed -> {
                 out.putByte(COMMITTED);
                 RegionCodecs.putTime(committed.commit(), out);
@@ -236,6 +249,10 @@ final class ReplyCodec implements Codec<RegionReply> {
         int number = in.getByte();
         return switch (number) {
             case LIVE -> new TxnStatus.Live(RegionCodecs.getLock(in), RegionCodecs.getTime(in));
+            case ASYNC ->
+                    new TxnStatus.Async(
+                            RegionCodecs.getLock(in),
+                            RegionCodecs.getList(in, RegionCodecs::getBytes));
             case COMMITTED -> new TxnStatus.Committed(RegionCodecs.getTime(in));
             case ROLLED_BACK -> new TxnStatus.RolledBack();
             case PESSIMISTIC_LOCK_GONE -> new TxnStatus.PessimisticLockGone();

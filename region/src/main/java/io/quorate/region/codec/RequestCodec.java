@@ -6,9 +6,11 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.mvcc.LockCodes;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 
@@ -39,6 +41,9 @@ final class RequestCodec implements Codec<RegionRequest> {
 
     /// Before a read that knows of committed transactions: these, and then the read.
     private static final int KNOWING = 20;
+
+    private static final int VALIDATE = 24;
+    private static final int CHECK_SECONDARY_LOCKS = 25;
 
     @Override
     public void write(RegionRequest request, ByteWriter out) {
@@ -75,7 +80,10 @@ final class RequestCodec implements Codec<RegionRequest> {
                 RegionCodecs.putList(rollback.keys(), out, RegionCodecs::putBytes);
                 RegionCodecs.putTime(rollback.start(), out);
                 RegionCodecs.putTime(rollback.forUpdate(), out);
+                RegionCodecs.putOptional(rollback.keep(), out, LockCodes::putMode);
             }
+            case RegionRequest.Validate validate -> putValidate(validate, out);
+            case RegionRequest.CheckSecondaryLocks check -> putCheckSecondaryLocks(check, out);
             case RegionRequest.Commit commit -> {
                 RegionCodecs.putList(commit.keys(), out, RegionCodecs::putBytes);
                 RegionCodecs.putTime(commit.start(), out);
@@ -148,7 +156,10 @@ final class RequestCodec implements Codec<RegionRequest> {
                             header,
                             RegionCodecs.getList(in, RegionCodecs::getBytes),
                             RegionCodecs.getTime(in),
-                            RegionCodecs.getTime(in));
+                            RegionCodecs.getTime(in),
+                            RegionCodecs.getOptional(in, LockCodes::getMode));
+            case VALIDATE -> getValidate(header, in);
+            case CHECK_SECONDARY_LOCKS -> getCheckSecondaryLocks(header, in);
             case COMMIT ->
                     new RegionRequest.Commit(
                             header,
@@ -224,6 +235,8 @@ final class RequestCodec implements Codec<RegionRequest> {
             case RegionRequest.Prewrite _ -> PREWRITE;
             case RegionRequest.PessimisticLock _ -> PESSIMISTIC_LOCK;
             case RegionRequest.PessimisticRollback _ -> PESSIMISTIC_ROLLBACK;
+            case RegionRequest.Validate _ -> VALIDATE;
+            case RegionRequest.CheckSecondaryLocks _ -> CHECK_SECONDARY_LOCKS;
             case RegionRequest.Commit _ -> COMMIT;
             case RegionRequest.Rollback _ -> ROLLBACK;
             case RegionRequest.CheckTxnStatus _ -> CHECK_TXN_STATUS;
@@ -298,6 +311,8 @@ final class RequestCodec implements Codec<RegionRequest> {
         out.putVarLong(prewrite.ttlMillis());
         out.putBoolean(prewrite.onePhase());
         RegionCodecs.putTime(prewrite.maxCommit(), out);
+        LockCodes.putProtocol(prewrite.protocol(), out);
+        RegionCodecs.putList(prewrite.secondaries(), out, RegionCodecs::putBytes);
     }
 
     private static RegionRequest getPrewrite(RegionHeader header, ByteReader in) {
@@ -309,7 +324,9 @@ final class RequestCodec implements Codec<RegionRequest> {
                 RegionCodecs.getTime(in),
                 in.getVarLong(),
                 in.getBoolean(),
-                RegionCodecs.getTime(in));
+                RegionCodecs.getTime(in),
+                LockCodes.getProtocol(in),
+                RegionCodecs.getList(in, RegionCodecs::getBytes));
     }
 
     private static void putMutation(Mutation mutation, ByteWriter out) {
@@ -319,6 +336,7 @@ final class RequestCodec implements Codec<RegionRequest> {
         out.putBoolean(mutation.mustNotExist());
         out.putBoolean(mutation.pessimistic());
         RegionCodecs.putTime(mutation.conflictFloor(), out);
+        LockCodes.putMode(mutation.mode(), out);
     }
 
     private static Mutation getMutation(ByteReader in) {
@@ -328,7 +346,8 @@ final class RequestCodec implements Codec<RegionRequest> {
                 in.getBytes(),
                 in.getBoolean(),
                 in.getBoolean(),
-                RegionCodecs.getTime(in));
+                RegionCodecs.getTime(in),
+                LockCodes.getMode(in));
     }
 
     private static void putPessimisticLock(RegionRequest.PessimisticLock lock, ByteWriter out) {
@@ -341,6 +360,8 @@ final class RequestCodec implements Codec<RegionRequest> {
         out.putBoolean(lock.mustNotExist());
         out.putBoolean(lock.newest());
         out.putBoolean(lock.returnValues());
+        LockCodes.putMode(lock.mode(), out);
+        RegionCodecs.putOptional(lock.upgraded(), out, RequestCodec::putHeld);
     }
 
     private static RegionRequest getPessimisticLock(RegionHeader header, ByteReader in) {
@@ -354,6 +375,52 @@ final class RequestCodec implements Codec<RegionRequest> {
                 in.getVarLong(),
                 in.getBoolean(),
                 in.getBoolean(),
+                in.getBoolean(),
+                LockCodes.getMode(in),
+                RegionCodecs.getOptional(in, RequestCodec::getHeld));
+    }
+
+    private static void putHeld(HeldLock held, ByteWriter out) {
+        LockCodes.putMode(held.mode(), out);
+        RegionCodecs.putTime(held.since(), out);
+    }
+
+    private static HeldLock getHeld(ByteReader in) {
+        return new HeldLock(LockCodes.getMode(in), RegionCodecs.getTime(in));
+    }
+
+    private static void putValidate(RegionRequest.Validate validate, ByteWriter out) {
+        RegionCodecs.putList(validate.spans(), out, RegionCodecs::putRange);
+        RegionCodecs.putTime(validate.start(), out);
+        RegionCodecs.putTime(validate.snapshot(), out);
+        RegionCodecs.putTime(validate.commit(), out);
+        RegionCodecs.putList(validate.resolved(), out, RegionCodecs::putTime);
+    }
+
+    private static RegionRequest getValidate(RegionHeader header, ByteReader in) {
+        return new RegionRequest.Validate(
+                header,
+                RegionCodecs.getList(in, RegionCodecs::getRange),
+                RegionCodecs.getTime(in),
+                RegionCodecs.getTime(in),
+                RegionCodecs.getTime(in),
+                RegionCodecs.getList(in, RegionCodecs::getTime));
+    }
+
+    private static void putCheckSecondaryLocks(
+            RegionRequest.CheckSecondaryLocks check, ByteWriter out) {
+        RegionCodecs.putList(check.keys(), out, RegionCodecs::putBytes);
+        RegionCodecs.putTime(check.start(), out);
+        RegionCodecs.putTime(check.caller(), out);
+        out.putBoolean(check.rollbackIfMissing());
+    }
+
+    private static RegionRequest getCheckSecondaryLocks(RegionHeader header, ByteReader in) {
+        return new RegionRequest.CheckSecondaryLocks(
+                header,
+                RegionCodecs.getList(in, RegionCodecs::getBytes),
+                RegionCodecs.getTime(in),
+                RegionCodecs.getTime(in),
                 in.getBoolean());
     }
 

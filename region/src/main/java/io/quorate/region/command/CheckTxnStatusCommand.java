@@ -1,20 +1,23 @@
 package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Status;
 import io.quorate.region.api.RegionRequest.CheckTxnStatus;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.Version;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Someone met a lock and asks its primary what became of the transaction. The answer may make
 /// itself true: a transaction that was silent too long, or that never reached its primary, is rolled
 /// back by a protected record; one that goes on is pushed so that it commits after the asker's read.
+///
+/// An async commit lock is neither pushed nor rolled back here: the transaction's other keys decide.
 public final class CheckTxnStatusCommand implements WriteCommand {
     private final CheckTxnStatus request;
 
@@ -30,63 +33,75 @@ public final class CheckTxnStatusCommand implements WriteCommand {
     @Override
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
-        LockRecord lock = reader.lock(request.primary());
-        if (lock != null && lock.belongsTo(request.start())) {
-            return locked(writes, lock);
+        KeyLocks locks = reader.locks(request.primary());
+        LockRecord lock = locks.of(request.start());
+        if (lock != null) {
+            return writes.with(new Status(null, locked(writes, locks, lock)));
         }
         Version record = reader.recordOf(request.primary(), request.start());
-        if (record != null) {
-            return unchanged(
-                    record.isRollback()
-                            ? new TxnStatus.RolledBack()
-                            : new TxnStatus.Committed(record.at()));
-        }
-        if (reader.mayForget(request.start())) {
+        if (record == null && reader.mayForget(request.start())) {
             return Outcome.unchanged(new Status(new KeyError.TooOld(request.start()), null));
         }
-        return request.rollbackIfMissing()
-                ? rollback(writes, null)
-                : unchanged(new TxnStatus.Missing());
+        return writes.with(
+                new Status(null, record == null ? missing(writes, locks) : statusOf(record)));
     }
 
-    private Outcome locked(TxnWrites writes, LockRecord lock) {
+    static TxnStatus statusOf(Version record) {
+        return record.isRollback()
+                ? new TxnStatus.RolledBack()
+                : new TxnStatus.Committed(record.at());
+    }
+
+    private TxnStatus missing(TxnWrites writes, KeyLocks locks) {
+        if (!request.rollbackIfMissing()) {
+            // The prewrite that is still to come may compute the commit timestamp.
+            writes.readAt(request.caller());
+            return new TxnStatus.Missing();
+        }
+        // A transaction that released its primary at a savepoint may lock it again.
+        return request.resolvingPessimistic()
+                ? new TxnStatus.PessimisticLockGone()
+                : rollback(writes, locks);
+    }
+
+    private TxnStatus locked(TxnWrites writes, KeyLocks locks, LockRecord lock) {
         if (!lock.primary().equals(request.primary())) {
             // The transaction chose another primary since the asker's lock was written: this key
             // decides nothing, so nothing is decided here.
-            return live(writes, lock);
+            return live(lock);
+        }
+        if (lock.protocol() == CommitProtocol.ASYNC) {
+            return new TxnStatus.Async(lock.info(request.primary()), lock.secondaries());
         }
         if (lock.isExpired(request.now())) {
-            return expired(writes, lock);
+            return expired(writes, locks, lock);
         }
         Timestamp pushed = new Timestamp(request.caller().value() + 1);
         boolean wantsPush = !request.caller().equals(Timestamp.MAX);
         if (!wantsPush || !pushed.isAfter(lock.minCommit())) {
-            return live(writes, lock);
+            return live(lock);
         }
         LockRecord after = lock.withMinCommit(pushed);
-        writes.changeLock(request.primary(), after);
-        return live(writes, after);
+        writes.changeLock(locks, after);
+        // A pessimistic lock may go, and the push with it.
+        writes.readAt(request.caller());
+        return live(after);
     }
 
-    private Outcome expired(TxnWrites writes, LockRecord lock) {
+    private TxnStatus expired(TxnWrites writes, KeyLocks locks, LockRecord lock) {
         if (lock.isPessimistic() && request.resolvingPessimistic()) {
-            writes.dropPessimisticLock(request.primary(), lock);
-            return writes.with(new Status(null, new TxnStatus.PessimisticLockGone()));
+            writes.dropPessimisticLock(locks, lock);
+            return new TxnStatus.PessimisticLockGone();
         }
-        return rollback(writes, lock);
+        return rollback(writes, locks);
     }
 
-    private Outcome rollback(TxnWrites writes, @Nullable LockRecord lock) {
-        writes.rollback(request.primary(), request.start(), lock, true);
-        return writes.with(new Status(null, new TxnStatus.RolledBack()));
+    private TxnStatus rollback(TxnWrites writes, KeyLocks locks) {
+        writes.rollback(locks, request.start(), true);
+        return new TxnStatus.RolledBack();
     }
 
-    private Outcome live(TxnWrites writes, LockRecord lock) {
-        TxnStatus status = new TxnStatus.Live(lock.info(request.primary()), lock.minCommit());
-        return writes.with(new Status(null, status));
-    }
-
-    private static Outcome unchanged(TxnStatus status) {
-        return Outcome.unchanged(new Status(null, status));
+    private TxnStatus live(LockRecord lock) {
+        return new TxnStatus.Live(lock.info(request.primary()), lock.minCommit());
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.Commit;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.Version;
@@ -27,8 +28,9 @@ public final class CommitCommand implements WriteCommand {
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
         for (ByteSlice key : request.keys()) {
-            LockRecord lock = reader.lock(key);
-            if (lock == null || !lock.belongsTo(request.start()) || lock.isPessimistic()) {
+            KeyLocks locks = reader.locks(key);
+            LockRecord lock = locks.of(request.start());
+            if (lock == null || lock.isPessimistic()) {
                 KeyError error = withoutLock(key, reader.recordOf(key, request.start()));
                 if (error != null) {
                     return Outcome.unchanged(new Done(error));
@@ -37,7 +39,7 @@ public final class CommitCommand implements WriteCommand {
                 return Outcome.unchanged(
                         new Done(new KeyError.CommitTooEarly(key, lock.minCommit())));
             } else {
-                writes.commit(key, lock, request.commit());
+                writes.commit(locks, lock, request.commit());
             }
         }
         return writes.with(new Done(null));

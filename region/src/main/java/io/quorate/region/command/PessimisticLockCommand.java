@@ -1,11 +1,16 @@
 package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Locked;
 import io.quorate.region.api.RegionRequest.PessimisticLock;
+import io.quorate.region.api.RowLock;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.Version;
@@ -14,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Locks keys for a statement of a running transaction: none, or as many as fit into a reply. A key with a version
-/// newer than the statement's `forUpdate` is refused, for the statement did not see that version.
+/// Locks keys for a statement of a running transaction: none, or as many as fit into a reply. A key with a commit
+/// in a conflicting mode after the statement's `forUpdate` is refused, for the statement did not see it.
 ///
 /// A request for the newest version is not refused: its `forUpdate` is raised to what is there. Where
 /// there is no value, or only one that somebody has not committed yet, there is nothing to lock.
@@ -43,7 +48,7 @@ public final class PessimisticLockCommand implements WriteCommand {
     /// then checks again that nobody wrote since the key was locked.
     @Override
     public Timestamp earlyAnswerAsOf() {
-        return request.forUpdate();
+        return new Timestamp(request.forUpdate().value() & ~1L);
     }
 
     @Override
@@ -67,19 +72,20 @@ public final class PessimisticLockCommand implements WriteCommand {
             if (replyBytes >= REPLY_BYTES_MAX) {
                 break;
             }
-            LockRecord lock = reader.lock(key);
-            if (request.newest() && isAbsent(reader, key, lock)) {
+            KeyLocks locks = reader.locks(key);
+            LockRecord lock = locks.of(request.start());
+            if (request.newest() && isAbsent(reader, locks)) {
                 values.add(null);
                 continue;
             }
-            KeyError error = obstacle(reader, key, lock, forUpdate);
+            KeyError error = obstacle(reader, locks, lock, forUpdate);
             if (error != null) {
                 return Outcome.unchanged(Locked.refused(error));
             }
             if (lock == null && inMemory) {
-                writes.hold(key, lockFor(null, forUpdate));
+                writes.hold(locks, lockFor(null, forUpdate));
             } else if (lock == null || isRaised(lock, forUpdate)) {
-                writes.changeLock(key, lockFor(lock, forUpdate));
+                writes.changeLock(locks, lockFor(lock, forUpdate));
             }
             if (request.returnValues()) {
                 ByteSlice value = reader.newestValue(key);
@@ -94,7 +100,7 @@ public final class PessimisticLockCommand implements WriteCommand {
         Timestamp forUpdate = request.forUpdate();
         if (request.newest()) {
             for (ByteSlice key : request.keys()) {
-                Version newest = reader.newestCommit(key);
+                Version newest = reader.conflictAfter(key, forUpdate, request.mode());
                 if (newest != null) {
                     forUpdate = Timestamp.max(forUpdate, newest.at());
                 }
@@ -104,13 +110,14 @@ public final class PessimisticLockCommand implements WriteCommand {
     }
 
     /// Whether no committed row is there. One that is being committed may be: its lock decides.
-    private static boolean isAbsent(MvccReader reader, ByteSlice key, @Nullable LockRecord lock) {
-        return (lock == null || lock.isPessimistic()) && reader.newestValue(key) == null;
+    private static boolean isAbsent(MvccReader reader, KeyLocks locks) {
+        return locks.pendingWrite() == null && reader.newestValue(locks.key()) == null;
     }
 
     private @Nullable KeyError obstacle(
-            MvccReader reader, ByteSlice key, @Nullable LockRecord lock, Timestamp forUpdate) {
-        if (lock != null && lock.belongsTo(request.start())) {
+            MvccReader reader, KeyLocks locks, @Nullable LockRecord own, Timestamp forUpdate) {
+        ByteSlice key = locks.key();
+        if (own != null && (own.mode().covers(request.mode()) || !own.isPessimistic())) {
             return request.mustNotExist() && reader.newestValue(key) != null
                     ? new KeyError.AlreadyExists(key)
                     : null;
@@ -121,10 +128,23 @@ public final class PessimisticLockCommand implements WriteCommand {
                     ? new KeyError.RolledBack(key)
                     : new KeyError.Committed(record.at());
         }
-        if (lock != null) {
-            return new KeyError.Locked(lock.info(key));
+        HeldLock weaker = request.upgraded();
+        if (weaker != null
+                && own == null
+                && reader.conflictAfter(key, weaker.since(), weaker.mode()) != null) {
+            return new KeyError.PessimisticLockNotFound(key);
         }
-        return PrewriteCommand.conflict(reader, key, request.mustNotExist(), forUpdate);
+        LockInfo blocking = locks.blocking(request.start(), request.mode());
+        if (blocking != null) {
+            return new KeyError.Locked(blocking);
+        }
+        LockRecord put = locks.pendingWrite();
+        if (put != null && reader.newestValue(key) == null) {
+            // KEY SHARE passes a put, but whether this row exists depends on it.
+            return new KeyError.Locked(put.info(key));
+        }
+        return PrewriteCommand.conflict(
+                reader, key, request.mustNotExist(), forUpdate, request.mode());
     }
 
     /// Whether our own lock is to be written again. One that was prewritten since is stronger
@@ -133,14 +153,19 @@ public final class PessimisticLockCommand implements WriteCommand {
     private boolean isRaised(LockRecord own, Timestamp forUpdate) {
         boolean namesAnother = !own.primary().equals(request.primary());
         return own.isPessimistic()
-                && (forUpdate.isAfter(own.forUpdate())
+                && (!own.mode().covers(request.mode())
+                        || forUpdate.isAfter(own.forUpdate())
                         || (namesAnother && forUpdate.equals(own.forUpdate())));
     }
 
     private LockRecord lockFor(@Nullable LockRecord own, Timestamp forUpdate) {
         Timestamp minCommit = new Timestamp(Timestamp.max(request.start(), forUpdate).value() + 1);
         long ttlMillis = request.ttlMillis();
+        RowLock mode = request.mode();
+        Timestamp lockedAt = forUpdate;
         if (own != null) {
+            mode = mode.orStronger(own.mode());
+            lockedAt = Timestamp.max(lockedAt, own.forUpdate());
             minCommit = Timestamp.max(minCommit, own.minCommit());
             ttlMillis = Math.max(ttlMillis, own.ttlMillis());
         }
@@ -149,8 +174,11 @@ public final class PessimisticLockCommand implements WriteCommand {
                 request.start(),
                 request.primary(),
                 ttlMillis,
-                forUpdate,
+                lockedAt,
                 minCommit,
-                null);
+                null,
+                mode,
+                CommitProtocol.TWO_PHASE,
+                List.of());
     }
 }

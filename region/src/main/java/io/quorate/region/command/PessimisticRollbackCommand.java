@@ -3,12 +3,13 @@ package io.quorate.region.command;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.PessimisticRollback;
+import io.quorate.region.api.RowLock;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import java.util.List;
 
-/// Gives back the locks of a statement that is run again or given up. Locks that a later statement
-/// raised since stay.
+/// Gives back or weakens pessimistic locks. Locks that a later statement raised since stay.
 public final class PessimisticRollbackCommand implements WriteCommand {
     private final PessimisticRollback request;
 
@@ -24,13 +25,18 @@ public final class PessimisticRollbackCommand implements WriteCommand {
     @Override
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
+        RowLock keep = request.keep();
         for (ByteSlice key : request.keys()) {
-            LockRecord lock = reader.lock(key);
+            KeyLocks locks = reader.locks(key);
+            LockRecord lock = locks.of(request.start());
             if (lock != null
-                    && lock.belongsTo(request.start())
                     && lock.isPessimistic()
                     && !lock.forUpdate().isAfter(request.forUpdate())) {
-                writes.dropPessimisticLock(key, lock);
+                if (keep == null) {
+                    writes.dropPessimisticLock(locks, lock);
+                } else if (!keep.covers(lock.mode())) {
+                    writes.weaken(locks, lock, keep);
+                }
             }
         }
         return writes.with(new Done(null));

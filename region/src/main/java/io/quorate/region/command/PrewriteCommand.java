@@ -1,11 +1,15 @@
 package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Prewritten;
 import io.quorate.region.api.RegionRequest.Prewrite;
+import io.quorate.region.api.RowLock;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.Version;
@@ -23,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// A one-phase commit computes its timestamp from `maxRead`, the newest timestamp anyone read the
 /// region at, which the caller took **after** it published these keys to readers. If the transaction
 /// turns out to have prewritten a key before, the rest is prewritten as well and the answer has no
-/// commit timestamp: the commit then takes its second phase.
+/// commit timestamp: the commit then takes its second phase. An async commit computes the minimum commit timestamp
+/// of its locks in the same way.
 public final class PrewriteCommand implements WriteCommand {
     private final Prewrite request;
     private final Timestamp maxRead;
@@ -51,35 +56,43 @@ public final class PrewriteCommand implements WriteCommand {
         return new Prewritten(error, Timestamp.ZERO, null);
     }
 
+    /// A mutation with the locks that its key has, of which `own` is the transaction's.
+    private record Target(Mutation mutation, KeyLocks locks, @Nullable LockRecord own) {
+        boolean isPrewritten() {
+            return own != null && !own.isPessimistic();
+        }
+    }
+
     @Override
     public Outcome evaluate(MvccReader reader) {
-        List<@Nullable LockRecord> ownLocks = new ArrayList<>();
-        Timestamp committed = null;
+        List<Target> targets = new ArrayList<>();
         KeyError error = null;
+        boolean untouched = true;
         for (Mutation mutation : request.mutations()) {
-            LockRecord lock = reader.lock(mutation.key());
-            LockRecord own = lock != null && lock.belongsTo(request.start()) ? lock : null;
-            ownLocks.add(own);
-            Version record = own == null ? reader.recordOf(mutation.key(), request.start()) : null;
+            KeyLocks locks = reader.locks(mutation.key());
+            Target target = new Target(mutation, locks, locks.of(request.start()));
+            targets.add(target);
+            Version record =
+                    target.own() == null ? reader.recordOf(mutation.key(), request.start()) : null;
             if (record != null && !record.isRollback()) {
-                committed = record.at();
-                break;
+                return Outcome.unchanged(alreadyCommitted(record.at()));
             }
-            if (error == null) {
-                error = obstacle(reader, mutation, lock, own, record);
+            if (target.isPrewritten()) {
+                untouched = false;
+            } else if (error == null) {
+                error =
+                        record != null
+                                ? new KeyError.RolledBack(mutation.key())
+                                : obstacle(reader, target);
             }
-        }
-        if (committed != null) {
-            return Outcome.unchanged(alreadyCommitted(committed));
         }
         if (error != null) {
             return Outcome.unchanged(new Prewritten(error, Timestamp.ZERO, null));
         }
-        boolean untouched = ownLocks.stream().allMatch(own -> own == null || own.isPessimistic());
         TxnWrites writes = new TxnWrites(reader);
         return request.onePhase() && untouched
-                ? commitAtOnce(ownLocks, writes)
-                : prewrite(ownLocks, writes);
+                ? commitAtOnce(targets, writes)
+                : prewrite(targets, writes);
     }
 
     private RegionReply.Answer alreadyCommitted(Timestamp commit) {
@@ -88,30 +101,30 @@ public final class PrewriteCommand implements WriteCommand {
                 : new Prewritten(new KeyError.Committed(commit), Timestamp.ZERO, null);
     }
 
-    private @Nullable KeyError obstacle(
-            MvccReader reader,
-            Mutation mutation,
-            @Nullable LockRecord lock,
-            @Nullable LockRecord own,
-            @Nullable Version record) {
-        ByteSlice key = mutation.key();
-        if (own != null && !own.isPessimistic()) {
-            return null;
-        }
-        if (record != null) {
-            return new KeyError.RolledBack(key);
-        }
-        if (lock != null && own == null && !ignoreLocks) {
+    private @Nullable KeyError obstacle(MvccReader reader, Target target) {
+        Mutation mutation = target.mutation();
+        LockRecord own = target.own();
+        boolean isCovered = own != null && own.mode().covers(mutation.mode());
+        LockInfo blocking =
+                isCovered || ignoreLocks
+                        ? null
+                        : target.locks().blocking(request.start(), mutation.mode());
+        if (blocking != null) {
             // Whoever holds the key now took it after our lock was lost.
-            return mutation.pessimistic()
-                    ? new KeyError.PessimisticLockNotFound(key)
-                    : new KeyError.Locked(lock.info(key));
+            return mutation.pessimistic() && own == null
+                    ? new KeyError.PessimisticLockNotFound(mutation.key())
+                    : new KeyError.Locked(blocking);
         }
-        if (own != null && !mutation.mustNotExist() && isGuarded(own, mutation)) {
+        if (own != null && isCovered && !mutation.mustNotExist() && isGuarded(own, mutation)) {
             return null;
         }
         // A lost lock that nobody made use of does no harm: nobody wrote since it was taken.
-        return conflict(reader, mutation);
+        return conflict(
+                reader,
+                mutation.key(),
+                mutation.mustNotExist(),
+                mutation.conflictFloor(),
+                mutation.mode());
     }
 
     /// Whether there was nothing newer than the floor when the key was locked, and hence is nothing now.
@@ -119,43 +132,50 @@ public final class PrewriteCommand implements WriteCommand {
         return !own.forUpdate().isAfter(mutation.conflictFloor());
     }
 
-    /// A version that is newer than the floor, or that is there and must not be. That a key exists is
+    /// A conflicting commit after the floor, or a value that is there and must not be. That a key exists is
     /// told first: it is the answer that trying again would bring as well.
-    static @Nullable KeyError conflict(MvccReader reader, Mutation mutation) {
-        return conflict(reader, mutation.key(), mutation.mustNotExist(), mutation.conflictFloor());
-    }
-
     static @Nullable KeyError conflict(
-            MvccReader reader, ByteSlice key, boolean mustNotExist, Timestamp floor) {
+            MvccReader reader, ByteSlice key, boolean mustNotExist, Timestamp floor, RowLock mode) {
         if (mustNotExist && reader.newestValue(key) != null) {
             return new KeyError.AlreadyExists(key);
         }
-        Version newest = reader.newestCommit(key);
-        if (newest != null && newest.at().isAfter(floor)) {
-            return new KeyError.WriteConflict(key, newest.record().start(), newest.at());
-        }
-        return null;
+        Version newer = reader.conflictAfter(key, floor, mode);
+        return newer == null
+                ? null
+                : new KeyError.WriteConflict(key, newer.record().start(), newer.at());
     }
 
-    private Outcome prewrite(List<@Nullable LockRecord> ownLocks, TxnWrites writes) {
+    private Outcome prewrite(List<Target> targets, TxnWrites writes) {
+        boolean isAsync = request.protocol() == CommitProtocol.ASYNC;
+        Timestamp minCommit =
+                isAsync
+                        ? computedCommit(targets)
+                        : new Timestamp(
+                                Timestamp.max(request.start(), request.forUpdate()).value() + 1);
         Timestamp least = Timestamp.ZERO;
-        for (int i = 0; i < ownLocks.size(); i++) {
-            LockRecord own = ownLocks.get(i);
-            if (own == null || own.isPessimistic()) {
-                Mutation mutation = request.mutations().get(i);
-                LockRecord lock = lockFor(mutation, own, writes);
-                writes.putLock(mutation.key(), lock);
-                least = Timestamp.max(least, lock.minCommit());
-            } else {
-                least = Timestamp.max(least, own.minCommit());
+        for (Target target : targets) {
+            LockRecord lock = target.own();
+            if (lock == null || lock.isPessimistic()) {
+                if (isAsync && minCommit.isAfter(request.maxCommit())) {
+                    return tooLate();
+                }
+                lock = lockFor(target, minCommit, writes);
+                writes.putLock(ignoreLocks ? withoutStored(target.locks()) : target.locks(), lock);
             }
+            least = Timestamp.max(least, lock.minCommit());
         }
         return writes.with(new Prewritten(null, least, null));
     }
 
-    private LockRecord lockFor(Mutation mutation, @Nullable LockRecord own, TxnWrites writes) {
+    private static KeyLocks withoutStored(KeyLocks locks) {
+        return new KeyLocks(locks.key(), List.of(), locks.held());
+    }
+
+    private LockRecord lockFor(Target target, Timestamp least, TxnWrites writes) {
+        Mutation mutation = target.mutation();
+        LockRecord own = target.own();
         Timestamp forUpdate = request.forUpdate();
-        Timestamp minCommit = new Timestamp(Timestamp.max(request.start(), forUpdate).value() + 1);
+        Timestamp minCommit = least;
         long ttlMillis = request.ttlMillis();
         if (own != null) {
             forUpdate = Timestamp.max(forUpdate, own.forUpdate());
@@ -169,30 +189,35 @@ public final class PrewriteCommand implements WriteCommand {
                 ttlMillis,
                 forUpdate,
                 minCommit,
-                writes.placeValue(
-                        mutation.key(), request.start(), mutation.kind(), mutation.value()));
+                writes.placeValue(mutation, request.start()),
+                mutation.mode(),
+                request.protocol(),
+                mutation.key().equals(request.primary()) ? request.secondaries() : List.of());
     }
 
-    private Outcome commitAtOnce(List<@Nullable LockRecord> ownLocks, TxnWrites writes) {
-        Timestamp commit = onePhaseCommit(ownLocks);
+    private Outcome commitAtOnce(List<Target> targets, TxnWrites writes) {
+        Timestamp commit = computedCommit(targets);
         if (commit.isAfter(request.maxCommit())) {
-            KeyError tooLate = new KeyError.CommitTooLate(request.maxCommit());
-            return Outcome.unchanged(new Prewritten(tooLate, Timestamp.ZERO, null));
+            return tooLate();
         }
-        for (int i = 0; i < ownLocks.size(); i++) {
-            Mutation mutation = request.mutations().get(i);
-            LockRecord own = ownLocks.get(i);
-            if (own != null) {
-                writes.dropPessimisticLock(mutation.key(), own);
+        for (Target target : targets) {
+            Mutation mutation = target.mutation();
+            if (target.own() != null) {
+                writes.dropPessimisticLock(target.locks(), target.own());
             }
-            ByteSlice inside =
-                    writes.placeValue(
-                            mutation.key(), request.start(), mutation.kind(), mutation.value());
-            WriteRecord.Kind kind = WriteRecord.kindOf(mutation.kind());
+            ByteSlice inside = writes.placeValue(mutation, request.start());
             writes.putVersion(
-                    mutation.key(), commit, new WriteRecord(kind, request.start(), false, inside));
+                    target.locks(),
+                    commit,
+                    WriteRecord.committing(
+                            mutation.kind(), request.start(), inside, mutation.mode()));
         }
         return writes.with(new Prewritten(null, commit, commit));
+    }
+
+    private Outcome tooLate() {
+        KeyError tooLate = new KeyError.CommitTooLate(request.maxCommit());
+        return Outcome.unchanged(new Prewritten(tooLate, Timestamp.ZERO, null));
     }
 
     /// Odd, hence never a timestamp of the oracle; later than everything read here so far, than the
@@ -200,17 +225,16 @@ public final class PrewriteCommand implements WriteCommand {
     /// transaction to. And no later than that: all of these go back to (even) timestamps that the
     /// oracle gave out before, so the next one it gives out lies after the commit, and whoever starts
     /// after hearing of the commit sees it.
-    private Timestamp onePhaseCommit(List<@Nullable LockRecord> ownLocks) {
+    private Timestamp computedCommit(List<Target> targets) {
         Timestamp last =
                 Timestamp.max(maxRead, Timestamp.max(request.start(), request.forUpdate()));
-        for (Mutation mutation : request.mutations()) {
-            last = Timestamp.max(last, mutation.conflictFloor());
-        }
-        for (LockRecord own : ownLocks) {
-            if (own != null) {
-                last = Timestamp.max(last, new Timestamp(own.minCommit().value() - 1));
+        for (Target target : targets) {
+            last = Timestamp.max(last, target.mutation().conflictFloor());
+            if (target.own() != null) {
+                last = Timestamp.max(last, new Timestamp(target.own().minCommit().value() - 1));
             }
         }
+
         return new Timestamp((last.value() + 1) | 1);
     }
 }

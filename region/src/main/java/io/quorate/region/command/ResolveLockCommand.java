@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.ResolveLock;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
@@ -28,20 +29,21 @@ public final class ResolveLockCommand implements WriteCommand {
         TxnWrites writes = new TxnWrites(reader);
         Timestamp commit = request.commit();
         for (ByteSlice key : request.keys()) {
-            LockRecord lock = reader.lock(key);
-            if (lock == null || !lock.belongsTo(request.start())) {
+            KeyLocks locks = reader.locks(key);
+            LockRecord lock = locks.of(request.start());
+            if (lock == null) {
                 continue;
             }
             if (commit == null) {
-                writes.rollback(key, request.start(), lock, false);
+                writes.rollback(locks, request.start(), false);
             } else if (lock.isPessimistic()) {
                 // The transaction committed without this key: a late duplicate left the lock.
-                writes.dropPessimisticLock(key, lock);
+                writes.dropPessimisticLock(locks, lock);
             } else if (commit.isBefore(lock.minCommit())) {
                 return Outcome.unchanged(
                         new Done(new KeyError.CommitTooEarly(key, lock.minCommit())));
             } else {
-                writes.commit(key, lock, commit);
+                writes.commit(locks, lock, commit);
             }
         }
         return writes.with(new Done(null));

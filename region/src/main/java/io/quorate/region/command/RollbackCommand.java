@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.Rollback;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.Version;
@@ -27,9 +28,10 @@ public final class RollbackCommand implements WriteCommand {
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
         for (ByteSlice key : request.keys()) {
-            LockRecord lock = reader.lock(key);
-            if (lock != null && lock.belongsTo(request.start())) {
-                writes.rollback(key, request.start(), lock, request.protect());
+            KeyLocks locks = reader.locks(key);
+            LockRecord lock = locks.of(request.start());
+            if (lock != null) {
+                writes.rollback(locks, request.start(), request.protect());
                 continue;
             }
             Version record = reader.recordOf(key, request.start());
@@ -40,7 +42,7 @@ public final class RollbackCommand implements WriteCommand {
                 return Outcome.unchanged(new Done(new KeyError.TooOld(request.start())));
             }
             if (record == null || (request.protect() && !record.record().protectedRollback())) {
-                writes.rollback(key, request.start(), null, request.protect());
+                writes.rollback(locks, request.start(), request.protect());
             }
         }
         return writes.with(new Done(null));

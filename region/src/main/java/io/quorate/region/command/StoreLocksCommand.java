@@ -2,7 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RegionReply.Done;
-import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import java.util.List;
 
@@ -12,7 +11,7 @@ public final class StoreLocksCommand implements WriteCommand {
     private final List<ByteSlice> keys;
 
     public StoreLocksCommand(List<ByteSlice> keys) {
-        this.keys = keys;
+        this.keys = keys.stream().distinct().toList();
     }
 
     @Override
@@ -24,10 +23,7 @@ public final class StoreLocksCommand implements WriteCommand {
     public Outcome evaluate(MvccReader reader) {
         TxnWrites writes = new TxnWrites(reader);
         for (ByteSlice key : keys) {
-            LockRecord held = reader.held().get(key);
-            if (held != null) {
-                writes.putLock(key, held);
-            }
+            writes.storeHeld(reader.locks(key));
         }
         return writes.with(new Done(null));
     }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.TxnHeartbeat;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import java.util.List;
@@ -24,13 +25,14 @@ public final class TxnHeartbeatCommand implements WriteCommand {
     @Override
     public Outcome evaluate(MvccReader reader) {
         ByteSlice key = request.primary();
-        LockRecord lock = reader.lock(key);
-        if (lock == null || !lock.belongsTo(request.start())) {
+        KeyLocks locks = reader.locks(key);
+        LockRecord lock = locks.of(request.start());
+        if (lock == null) {
             return Outcome.unchanged(new Done(new KeyError.LockNotFound(key)));
         }
         TxnWrites writes = new TxnWrites(reader);
         if (request.ttlMillis() > lock.ttlMillis()) {
-            writes.changeLock(key, lock.withTtl(request.ttlMillis()));
+            writes.changeLock(locks, lock.withTtl(request.ttlMillis()));
         }
         return writes.with(new Done(null));
     }

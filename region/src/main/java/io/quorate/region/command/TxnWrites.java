@@ -4,9 +4,12 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.mvcc.HeldLocks;
+import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.ShortValue;
@@ -15,46 +18,148 @@ import io.quorate.region.mvcc.WriteRecord;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of one command, in terms of locks and versions.
+/// The writes of one command, in terms of locks and versions. The locks of each key change once at most.
 final class TxnWrites {
+    private final MvccReader reader;
     private final EngineBatch batch = new EngineBatch();
     private final List<HeldLocks.Change> changes = new ArrayList<>();
-    private final HeldLocks held;
+    private final List<ByteSlice> freed = new ArrayList<>(0);
+    private Timestamp read = Timestamp.ZERO;
 
     /// @param reader that the command reads with
     TxnWrites(MvccReader reader) {
-        held = reader.held();
+        this.reader = reader;
     }
 
     WriteCommand.Outcome with(RegionReply.Answer reply) {
-        return new WriteCommand.Outcome(batch, changes, reply);
+        return new WriteCommand.Outcome(batch, changes, freed, read, reply);
     }
 
-    /// A lock for all replicas, in the place of the one that the key has.
-    void putLock(ByteSlice key, LockRecord lock) {
-        checkOrder(lock);
-        if (held.get(key) != null) {
-            changes.add(new HeldLocks.Change(key, null));
+    /// Has later one-phase and async commits of the region lie after a timestamp, or at it if it is a computed one.
+    void readAt(Timestamp timestamp) {
+        if (!timestamp.equals(Timestamp.MAX)) {
+            read = Timestamp.max(read, new Timestamp(timestamp.value() & ~1L));
         }
-        batch.put(Family.LOCK, key, lock.encode());
+    }
+
+    /// A lock for all replicas, in the place of the one that its transaction has.
+    void putLock(KeyLocks locks, LockRecord lock) {
+        checkOrder(lock);
+        if (locks.isHeld(lock.start())) {
+            changes.add(new HeldLocks.Change(locks.key(), without(locks.held(), lock.start())));
+        }
+        store(locks.key(), including(locks.stored(), lock));
+    }
+
+    /// Moves the locks that only the leader has into the engine.
+    void storeHeld(KeyLocks locks) {
+        if (!locks.held().isEmpty()) {
+            changes.add(new HeldLocks.Change(locks.key(), List.of()));
+            store(
+                    locks.key(),
+                    Stream.concat(locks.stored().stream(), locks.held().stream()).toList());
+        }
     }
 
     /// A pessimistic lock that only the leader has.
-    void hold(ByteSlice key, LockRecord lock) {
+    void hold(KeyLocks locks, LockRecord lock) {
         checkOrder(lock);
         Check.that(lock.isPessimistic(), "only a pessimistic lock may be lost");
-        changes.add(new HeldLocks.Change(key, lock));
+        changes.add(new HeldLocks.Change(locks.key(), including(locks.held(), lock)));
     }
 
-    /// The same lock with another time in it, where the key has it.
-    void changeLock(ByteSlice key, LockRecord lock) {
-        if (held.get(key) != null) {
-            hold(key, lock);
+    /// The same lock with another time or mode in it, where the key has it.
+    void changeLock(KeyLocks locks, LockRecord lock) {
+        if (locks.isHeld(lock.start())) {
+            hold(locks, lock);
         } else {
-            putLock(key, lock);
+            putLock(locks, lock);
         }
+    }
+
+    void weaken(KeyLocks locks, LockRecord lock, RowLock mode) {
+        Check.that(lock.isPessimistic(), "a prewritten lock keeps its mode");
+        changeLock(locks, lock.withMode(mode));
+        freed.add(locks.key());
+    }
+
+    /// Removes a pessimistic lock, which leaves no trace.
+    void dropPessimisticLock(KeyLocks locks, LockRecord lock) {
+        Check.that(lock.isPessimistic(), "only a pessimistic lock goes without a record");
+        dropLock(locks, lock.start());
+    }
+
+    /// Keeps a value beside the lock or the version that names it, if it is too long to stand inside;
+    /// returns what stands inside.
+    @Nullable ByteSlice placeValue(Mutation mutation, Timestamp start) {
+        if (mutation.kind() != LockKind.PUT) {
+            return null;
+        }
+        if (ShortValue.fits(mutation.value())) {
+            return mutation.value();
+        }
+        batch.put(Family.DEFAULT, VersionKey.encode(mutation.key(), start), mutation.value());
+        return null;
+    }
+
+    /// Makes a version of a prewritten lock.
+    void commit(KeyLocks locks, LockRecord lock, Timestamp commit) {
+        Check.that(
+                !commit.isBefore(lock.minCommit()),
+                "a commit at %s lies not before the lock's least one, %s",
+                commit.value(),
+                lock.minCommit().value());
+        dropLock(locks, lock.start());
+        putVersion(locks, commit, WriteRecord.committing(lock));
+    }
+
+    void putVersion(KeyLocks locks, Timestamp commit, WriteRecord record) {
+        Check.that(commit.isAfter(record.start()), "a commit lies after its start timestamp");
+        ByteSlice key = locks.key();
+        boolean isComputed = (commit.value() & 1) == 1;
+        WriteRecord there = isComputed ? reader.recordAt(key, commit) : null;
+        WriteRecord written = record;
+        if (there != null) {
+            written = record.sharedWith(there);
+        } else if (!record.changesValue() && locks.pendingWrite() == null) {
+            // A row that many children refer to gathers lock records, which readers must not step
+            // through.
+            readAt(commit);
+            written = record.withLastChange(reader.lastChange(key, commit));
+        }
+        batch.put(Family.WRITE, VersionKey.encode(key, commit), written.encode());
+    }
+
+    /// Ends the transaction on this key for ever, and removes its lock if it has one.
+    void rollback(KeyLocks locks, Timestamp start, boolean protect) {
+        ByteSlice at = VersionKey.encode(locks.key(), start);
+        LockRecord lock = locks.of(start);
+        if (lock != null) {
+            dropLock(locks, start);
+            if (lock.kind() == LockKind.PUT && lock.shortValue() == null) {
+                batch.delete(Family.DEFAULT, at);
+            }
+        }
+        batch.put(Family.WRITE, at, WriteRecord.rollback(start, protect).encode());
+    }
+
+    private void dropLock(KeyLocks locks, Timestamp start) {
+        if (locks.isHeld(start)) {
+            changes.add(new HeldLocks.Change(locks.key(), without(locks.held(), start)));
+            freed.add(locks.key());
+        } else if (locks.stored().size() == 1) {
+            batch.delete(Family.LOCK, locks.key());
+        } else {
+            store(locks.key(), without(locks.stored(), start));
+            freed.add(locks.key());
+        }
+    }
+
+    private void store(ByteSlice key, List<LockRecord> locks) {
+        batch.put(Family.LOCK, key, LockRecord.encode(locks));
     }
 
     private static void checkOrder(LockRecord lock) {
@@ -62,63 +167,18 @@ final class TxnWrites {
                 lock.minCommit().isAfter(lock.start()), "a commit lies after its start timestamp");
     }
 
-    private void dropLock(ByteSlice key) {
-        if (held.get(key) != null) {
-            changes.add(new HeldLocks.Change(key, null));
-        } else {
-            batch.delete(Family.LOCK, key);
+    private static List<LockRecord> without(List<LockRecord> locks, Timestamp start) {
+        List<LockRecord> others = new ArrayList<>(locks);
+        others.removeIf(lock -> lock.belongsTo(start));
+        return others;
+    }
+
+    private static List<LockRecord> including(List<LockRecord> locks, LockRecord lock) {
+        if (locks.isEmpty()) {
+            return List.of(lock);
         }
-    }
-
-    /// Removes a pessimistic lock, which leaves no trace.
-    void dropPessimisticLock(ByteSlice key, LockRecord lock) {
-        Check.that(lock.isPessimistic(), "only a pessimistic lock goes without a record");
-        dropLock(key);
-    }
-
-    /// Keeps a value beside the lock or the version that names it, if it is too long to stand inside;
-    /// returns what stands inside.
-    @Nullable ByteSlice placeValue(ByteSlice key, Timestamp start, LockKind kind, ByteSlice value) {
-        if (kind != LockKind.PUT) {
-            return null;
-        }
-        if (ShortValue.fits(value)) {
-            return value;
-        }
-        batch.put(Family.DEFAULT, VersionKey.encode(key, start), value);
-        return null;
-    }
-
-    /// Makes a version of a prewritten lock.
-    void commit(ByteSlice key, LockRecord lock, Timestamp commit) {
-        Check.that(
-                !commit.isBefore(lock.minCommit()),
-                "a commit at %s lies not before the lock's least one, %s",
-                commit.value(),
-                lock.minCommit().value());
-        batch.delete(Family.LOCK, key);
-        putVersion(key, commit, WriteRecord.committing(lock));
-    }
-
-    void putVersion(ByteSlice key, Timestamp commit, WriteRecord record) {
-        Check.that(commit.isAfter(record.start()), "a commit lies after its start timestamp");
-        batch.put(Family.WRITE, VersionKey.encode(key, commit), record.encode());
-    }
-
-    /// Ends the transaction on this key for ever.
-    ///
-    /// @param lock its lock, if it has one
-    void rollback(ByteSlice key, Timestamp start, @Nullable LockRecord lock, boolean protect) {
-        if (lock != null) {
-            Check.that(lock.belongsTo(start), "a rollback removes its own transaction's lock");
-            dropLock(key);
-            if (lock.kind() == LockKind.PUT && lock.shortValue() == null) {
-                batch.delete(Family.DEFAULT, VersionKey.encode(key, start));
-            }
-        }
-        batch.put(
-                Family.WRITE,
-                VersionKey.encode(key, start),
-                WriteRecord.rollback(start, protect).encode());
+        List<LockRecord> all = without(locks, lock.start());
+        all.add(lock);
+        return all;
     }
 }

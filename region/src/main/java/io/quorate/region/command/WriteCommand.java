@@ -48,10 +48,18 @@ public interface WriteCommand {
     /// What is to be written, in one step, and what is answered once it is.
     ///
     /// @param held what then becomes of the locks that only the leader has
-    record Outcome(EngineBatch writes, List<HeldLocks.Change> held, RegionReply.Answer reply) {
+    /// @param freed keys whose waiters are to be woken, besides those whose last stored lock `writes` removes
+    /// @param read the command counts as a read at this timestamp: no commit timestamp may be computed up to it
+    record Outcome(
+            EngineBatch writes,
+            List<HeldLocks.Change> held,
+            List<ByteSlice> freed,
+            Timestamp read,
+            RegionReply.Answer reply) {
+
         /// An answer that changes nothing.
         public static Outcome unchanged(RegionReply.Answer reply) {
-            return new Outcome(new EngineBatch(), List.of(), reply);
+            return new Outcome(new EngineBatch(), List.of(), List.of(), Timestamp.ZERO, reply);
         }
     }
 }

@@ -9,18 +9,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /// Pessimistic locks that a leader keeps in memory for as long as it leads. They are gone with it, which
 /// is as good as a lock that never came into the log: the prewrite misses it, and checks again that nobody
 /// wrote since the key was locked. The transaction fails only if somebody made use of that.
 ///
-/// A key has one lock: here or in the engine. Who changes it holds the key's latch.
+/// A transaction's lock on a key is here or in the engine. Who changes it holds the key's latch.
 public final class HeldLocks {
     /// Some megabytes. Who locks more has the log keep it.
     private static final int KEYS_MAX = 16_384;
 
-    private final Map<ByteSlice, LockRecord> locks = new ConcurrentHashMap<>();
+    private final Map<ByteSlice, List<LockRecord>> locks = new ConcurrentHashMap<>();
     private final LongSupplier clock;
 
     /// Until when nothing is taken, by the clock.
@@ -37,22 +36,22 @@ public final class HeldLocks {
         shutUntilNanos = clock.getAsLong() + nanos;
     }
 
-    /// What becomes of a key's lock here; null: it goes.
-    public record Change(ByteSlice key, @Nullable LockRecord lock) {}
+    /// The locks that a key has here from now on.
+    public record Change(ByteSlice key, List<LockRecord> locks) {}
 
     public boolean hasRoomFor(int keys) {
         return shutUntilNanos - clock.getAsLong() <= 0 && locks.size() + keys <= KEYS_MAX;
     }
 
-    public @Nullable LockRecord get(ByteSlice key) {
-        return locks.get(key);
+    public List<LockRecord> get(ByteSlice key) {
+        return locks.getOrDefault(key, List.of());
     }
 
     public void change(Change change) {
-        if (change.lock() == null) {
+        if (change.locks().isEmpty()) {
             locks.remove(change.key());
         } else {
-            locks.put(change.key(), change.lock());
+            locks.put(change.key(), change.locks());
         }
     }
 
@@ -64,8 +63,11 @@ public final class HeldLocks {
     /// The wanted locks of a range, in the order of their keys.
     public List<LockInfo> in(KeyRange range, Predicate<LockRecord> wanted) {
         return locks.entrySet().stream()
-                .filter(held -> range.contains(held.getKey()) && wanted.test(held.getValue()))
-                .map(held -> held.getValue().info(held.getKey()))
+                .filter(held -> range.contains(held.getKey()))
+                .flatMap(held ->
+                        held.getValue().stream()
+                                .filter(wanted)
+                                .map(lock -> lock.info(held.getKey())))
                 .sorted(Comparator.comparing(LockInfo::key))
                 .toList();
     }

@@ -4,18 +4,24 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The one lock of a key.
+/// One transaction's lock on a key. Locks in compatible modes are stored together, the one that is not shared first:
+/// only that one can concern a reader.
 ///
 /// @param primary the key whose records decide the transaction
 /// @param ttlMillis how long after its start the transaction may be silent
 /// @param minCommit the transaction commits at this timestamp or later
 /// @param shortValue what a PUT will write, if it is short enough; otherwise null, and the value
 ///     stands in DEFAULT
+/// @param secondaries of the primary of an async commit: the other keys
 public record LockRecord(
         LockKind kind,
         Timestamp start,
@@ -23,12 +29,39 @@ public record LockRecord(
         long ttlMillis,
         Timestamp forUpdate,
         Timestamp minCommit,
-        @Nullable ByteSlice shortValue) {
-    private static final int VERSION = 1;
+        @Nullable ByteSlice shortValue,
+        RowLock mode,
+        CommitProtocol protocol,
+        List<ByteSlice> secondaries) {
+    /// One lock, without mode, protocol and secondaries.
+    private static final int VERSION_SINGLE = 1;
+
+    private static final int VERSION = 2;
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int LOCK = 3;
     private static final int PESSIMISTIC = 4;
+
+    public LockRecord(
+            LockKind kind,
+            Timestamp start,
+            ByteSlice primary,
+            long ttlMillis,
+            Timestamp forUpdate,
+            Timestamp minCommit,
+            @Nullable ByteSlice shortValue) {
+        this(
+                kind,
+                start,
+                primary,
+                ttlMillis,
+                forUpdate,
+                minCommit,
+                shortValue,
+                RowLock.of(kind),
+                CommitProtocol.TWO_PHASE,
+                List.of());
+    }
 
     public boolean belongsTo(Timestamp txnStart) {
         return start.equals(txnStart);
@@ -53,20 +86,64 @@ public record LockRecord(
     }
 
     public LockRecord withMinCommit(Timestamp newMinCommit) {
-        return new LockRecord(kind, start, primary, ttlMillis, forUpdate, newMinCommit, shortValue);
+        return with(ttlMillis, newMinCommit, mode);
     }
 
     public LockRecord withTtl(long newTtlMillis) {
-        return new LockRecord(kind, start, primary, newTtlMillis, forUpdate, minCommit, shortValue);
+        return with(newTtlMillis, minCommit, mode);
+    }
+
+    public LockRecord withMode(RowLock newMode) {
+        return with(ttlMillis, minCommit, newMode);
+    }
+
+    private LockRecord with(long newTtlMillis, Timestamp newMinCommit, RowLock newMode) {
+        return new LockRecord(
+                kind,
+                start,
+                primary,
+                newTtlMillis,
+                forUpdate,
+                newMinCommit,
+                shortValue,
+                newMode,
+                protocol,
+                secondaries);
     }
 
     public LockInfo info(ByteSlice key) {
-        return new LockInfo(key, kind, start, primary, ttlMillis, forUpdate, minCommit);
+        return info(key, List.of());
+    }
+
+    LockInfo info(ByteSlice key, List<Timestamp> sharers) {
+        return new LockInfo(
+                key, kind, start, primary, ttlMillis, forUpdate, minCommit, mode, protocol,
+                sharers);
     }
 
     public ByteSlice encode() {
-        ByteWriter out = new ByteWriter(64 + primary.length());
+        return encode(List.of(this));
+    }
+
+    /// @param locks of one key, one at least
+    public static ByteSlice encode(List<LockRecord> locks) {
+        ByteWriter out = new ByteWriter(64 + locks.getFirst().primary.length());
         out.putByte(VERSION);
+        out.putVarInt(locks.size());
+        for (LockRecord lock : locks) {
+            if (!lock.mode.isShared()) {
+                lock.write(out);
+            }
+        }
+        for (LockRecord lock : locks) {
+            if (lock.mode.isShared()) {
+                lock.write(out);
+            }
+        }
+        return out.toSlice();
+    }
+
+    private void write(ByteWriter out) {
         out.putByte(
                 switch (kind) {
                     case PUT -> PUT;
@@ -80,15 +157,36 @@ public record LockRecord(
         out.putLong(forUpdate.value());
         out.putLong(minCommit.value());
         ShortValue.write(shortValue, out);
-        return out.toSlice();
+        LockCodes.putMode(mode, out);
+        LockCodes.putProtocol(protocol, out);
+        out.putVarInt(secondaries.size());
+        secondaries.forEach(out::putBytes);
     }
 
+    /// The lock of a key that may concern a reader.
     public static LockRecord decode(ByteSlice bytes) {
+        return decodeAll(bytes).getFirst();
+    }
+
+    public static List<LockRecord> decodeAll(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_SINGLE) {
             throw new CorruptBytes("lock record of version " + version);
         }
+        int count = version == VERSION_SINGLE ? 1 : in.getCount();
+        if (count == 0) {
+            throw new CorruptBytes("lock record without a lock");
+        }
+        List<LockRecord> locks = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            locks.add(read(in, version == VERSION_SINGLE));
+        }
+        in.expectEnd();
+        return locks;
+    }
+
+    private static LockRecord read(ByteReader in, boolean isSingle) {
         int number = in.getByte();
         LockKind kind =
                 switch (number) {
@@ -98,16 +196,24 @@ public record LockRecord(
                     case PESSIMISTIC -> LockKind.PESSIMISTIC;
                     default -> throw new CorruptBytes("lock record of kind " + number);
                 };
-        LockRecord lock =
-                new LockRecord(
-                        kind,
-                        new Timestamp(in.getLong()),
-                        in.getBytes(),
-                        in.getVarLong(),
-                        new Timestamp(in.getLong()),
-                        new Timestamp(in.getLong()),
-                        ShortValue.read(in));
-        in.expectEnd();
-        return lock;
+        return new LockRecord(
+                kind,
+                new Timestamp(in.getLong()),
+                in.getBytes(),
+                in.getVarLong(),
+                new Timestamp(in.getLong()),
+                new Timestamp(in.getLong()),
+                ShortValue.read(in),
+                isSingle ? RowLock.of(kind) : LockCodes.getMode(in),
+                isSingle ? CommitProtocol.TWO_PHASE : LockCodes.getProtocol(in),
+                isSingle ? List.of() : readKeys(in));
+    }
+
+    private static List<ByteSlice> readKeys(ByteReader in) {
+        List<ByteSlice> keys = new ArrayList<>(0);
+        for (int left = in.getCount(); left > 0; left--) {
+            keys.add(in.getBytes());
+        }
+        return keys;
     }
 }

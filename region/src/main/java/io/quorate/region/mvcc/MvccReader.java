@@ -7,6 +7,7 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -59,15 +60,24 @@ public final class MvccReader implements AutoCloseable {
         expectedAt = 0;
     }
 
+    /// All locks of a key; only for who may write.
+    public KeyLocks locks(ByteSlice key) {
+        ByteSlice bytes = storedLocks(key);
+        return new KeyLocks(
+                key, bytes == null ? List.of() : LockRecord.decodeAll(bytes), held().get(key));
+    }
+
+    /// The lock that may concern a reader.
+    private @Nullable LockRecord lock(ByteSlice key) {
+        ByteSlice bytes = storedLocks(key);
+        return bytes == null ? null : LockRecord.decode(bytes);
+    }
+
     /// Each key of a request is asked for here, so this is where one of thousands of keys is cancelled.
-    public @Nullable LockRecord lock(ByteSlice key) {
+    private @Nullable ByteSlice storedLocks(ByteSlice key) {
         Cancellation.step();
         boolean isExpected = expectedAt < expected.size() && expected.get(expectedAt).equals(key);
-        ByteSlice bytes =
-                isExpected ? expectedLocks.get(expectedAt++) : snapshot.get(Family.LOCK, key);
-        LockRecord inMemory = held == null ? null : held.get(key);
-        Check.that(bytes == null || inMemory == null, "a key has one lock");
-        return bytes == null ? inMemory : LockRecord.decode(bytes);
+        return isExpected ? expectedLocks.get(expectedAt++) : snapshot.get(Family.LOCK, key);
     }
 
     /// Where the leader keeps pessimistic locks; only for who may write.
@@ -121,23 +131,48 @@ public final class MvccReader implements AutoCloseable {
         };
     }
 
-    /// The newest commit of the key, of a mere lock too.
-    public @Nullable Version newestCommit(ByteSlice key) {
+    /// The newest commit after `floor`, of a mere lock too, that conflicts with a mode. A put conflicts with
+    /// KEY SHARE only if the key had no value at `floor`.
+    public @Nullable Version conflictAfter(ByteSlice key, Timestamp floor, RowLock mode) {
         Newest newest = newest(key);
-        Version version = newest.version();
-        if (version == null || !version.isRollback()) {
-            return version;
+        if (newest.version() == null || !newest.version().at().isAfter(floor)) {
+            return null;
         }
+        Version put = null;
         Cursor cursor = writes();
-        cursor.seek(newest.prefix());
-        while (standsOn(cursor, newest.prefix())) {
-            version = version(cursor);
-            if (!version.isRollback()) {
+        for (cursor.seek(newest.prefix()); standsOn(cursor, newest.prefix()); cursor.next()) {
+            Version version = version(cursor);
+            if (!version.at().isAfter(floor)) {
+                break;
+            }
+            if (!version.isRollback() && version.record().mode().conflictsWith(mode)) {
                 return version;
             }
-            cursor.next();
+            if (put == null && version.record().changesValue()) {
+                put = version;
+            }
         }
-        return null;
+        return put != null && valueAt(key, floor) == null ? put : null;
+    }
+
+    /// The record that stands at exactly that timestamp.
+    public @Nullable WriteRecord recordAt(ByteSlice key, Timestamp at) {
+        Version newest = newest(key).version();
+        if (newest == null || newest.at().isBefore(at)) {
+            return null;
+        }
+        ByteSlice bytes = snapshot.get(Family.WRITE, VersionKey.encode(key, at));
+        return bytes == null ? null : WriteRecord.decode(bytes);
+    }
+
+    /// When the key's value last changed up to `at`; zero if never.
+    public Timestamp lastChange(ByteSlice key, Timestamp at) {
+        ByteSlice prefix = VersionKey.prefix(key);
+        Cursor cursor = writes();
+        cursor.seek(VersionKey.withTimestamp(prefix, at));
+        return firstChange(cursor, prefix) == null
+                ? Timestamp.ZERO
+                : VersionKey.timestamp(cursor.key());
     }
 
     /// What the transaction that started at `start` left on the key: its commit or its rollback.
@@ -153,7 +188,7 @@ public final class MvccReader implements AutoCloseable {
             if (version.at().isBefore(start)) {
                 return null;
             }
-            if (version.record().start().equals(start)) {
+            if (version.record().isOf(start)) {
                 Check.that(
                         version.isRollback() == version.at().equals(start),
                         "a rollback stands at the start timestamp, a commit after it");
@@ -196,7 +231,13 @@ public final class MvccReader implements AutoCloseable {
                 case PUT, DELETE -> {
                     return record;
                 }
-                case LOCK, ROLLBACK -> cursor.next();
+                case LOCK, ROLLBACK -> {
+                    if (record.lastChange() == null) {
+                        cursor.next();
+                    } else {
+                        cursor.seek(VersionKey.withTimestamp(prefix, record.lastChange()));
+                    }
+                }
             }
         }
         return null;

@@ -6,20 +6,37 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a finished transaction did to a key. It stands at the commit timestamp, a ROLLBACK at the
 /// transaction's start timestamp; the oracle's timestamps are even and used once, those that regions
-/// compute are odd, so two transactions never want the same place.
+/// compute are odd. So only transactions with compatible locks can want the same place, and they share a record.
 ///
 /// @param protectedRollback of a ROLLBACK: it must outlive everything else that is known of the
 ///     transaction, because a resolver's verdict rests on it
 /// @param shortValue what a PUT wrote, if it is short enough; otherwise null, and the value stands in
 ///     DEFAULT
+/// @param mode in which the key was locked; the strongest, where there are sharers
+/// @param sharers the start timestamps of others that committed a mere lock at the same timestamp
+/// @param lastChange of a LOCK: the key has no PUT or DELETE between that timestamp and this record, and never will,
+///     so readers skip there; null if that is not known
 public record WriteRecord(
-        Kind kind, Timestamp start, boolean protectedRollback, @Nullable ByteSlice shortValue) {
-    private static final int VERSION = 1;
+        Kind kind,
+        Timestamp start,
+        boolean protectedRollback,
+        @Nullable ByteSlice shortValue,
+        RowLock mode,
+        List<Timestamp> sharers,
+        @Nullable Timestamp lastChange) {
+    /// Has the usual mode of its kind, no sharers and no last change.
+    private static final int VERSION_PLAIN = 1;
+
+    private static final int VERSION = 2;
+
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int LOCK = 3;
@@ -34,13 +51,50 @@ public record WriteRecord(
         ROLLBACK
     }
 
+    public WriteRecord(
+            Kind kind, Timestamp start, boolean protectedRollback, @Nullable ByteSlice shortValue) {
+        this(kind, start, protectedRollback, shortValue, usualMode(kind), List.of(), null);
+    }
+
+    private static RowLock usualMode(Kind kind) {
+        return kind == Kind.PUT ? RowLock.NO_KEY_UPDATE : RowLock.UPDATE;
+    }
+
     /// The record that a commit makes of a prewritten lock.
     public static WriteRecord committing(LockRecord lock) {
-        return new WriteRecord(kindOf(lock.kind()), lock.start(), false, lock.shortValue());
+        return committing(lock.kind(), lock.start(), lock.shortValue(), lock.mode());
+    }
+
+    public static WriteRecord committing(
+            LockKind kind, Timestamp start, @Nullable ByteSlice shortValue, RowLock mode) {
+        return new WriteRecord(kindOf(kind), start, false, shortValue, mode, List.of(), null);
+    }
+
+    public boolean isOf(Timestamp txnStart) {
+        return start.equals(txnStart) || sharers.contains(txnStart);
+    }
+
+    public boolean changesValue() {
+        return kind == Kind.PUT || kind == Kind.DELETE;
+    }
+
+    public WriteRecord withLastChange(Timestamp at) {
+        return new WriteRecord(kind, start, protectedRollback, shortValue, mode, sharers, at);
+    }
+
+    /// One record for this commit and another one at the same timestamp.
+    public WriteRecord sharedWith(WriteRecord other) {
+        if (!mode.covers(other.mode)) {
+            return other.sharedWith(this);
+        }
+        List<Timestamp> all = new ArrayList<>(sharers);
+        all.add(other.start);
+        all.addAll(other.sharers);
+        return new WriteRecord(kind, start, protectedRollback, shortValue, mode, all, lastChange);
     }
 
     /// What a lock of that kind does to its key when it commits.
-    public static Kind kindOf(LockKind kind) {
+    private static Kind kindOf(LockKind kind) {
         return switch (kind) {
             case PUT -> Kind.PUT;
             case DELETE -> Kind.DELETE;
@@ -55,7 +109,8 @@ public record WriteRecord(
 
     public ByteSlice encode() {
         ByteWriter out = new ByteWriter(16 + (shortValue == null ? 0 : shortValue.length()));
-        out.putByte(VERSION);
+        boolean isPlain = mode == usualMode(kind) && sharers.isEmpty() && lastChange == null;
+        out.putByte(isPlain ? VERSION_PLAIN : VERSION);
         out.putByte(
                 switch (kind) {
                     case PUT -> PUT;
@@ -66,13 +121,22 @@ public record WriteRecord(
         out.putLong(start.value());
         out.putBoolean(protectedRollback);
         ShortValue.write(shortValue, out);
+        if (!isPlain) {
+            LockCodes.putMode(mode, out);
+            out.putVarInt(sharers.size());
+            sharers.forEach(sharer -> out.putLong(sharer.value()));
+            out.putBoolean(lastChange != null);
+            if (lastChange != null) {
+                out.putLong(lastChange.value());
+            }
+        }
         return out.toSlice();
     }
 
     public static WriteRecord decode(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_PLAIN) {
             throw new CorruptBytes("write record of version " + version);
         }
         int number = in.getByte();
@@ -84,10 +148,25 @@ public record WriteRecord(
                     case ROLLBACK -> Kind.ROLLBACK;
                     default -> throw new CorruptBytes("write record of kind " + number);
                 };
+        boolean isPlain = version == VERSION_PLAIN;
         WriteRecord write =
                 new WriteRecord(
-                        kind, new Timestamp(in.getLong()), in.getBoolean(), ShortValue.read(in));
+                        kind,
+                        new Timestamp(in.getLong()),
+                        in.getBoolean(),
+                        ShortValue.read(in),
+                        isPlain ? usualMode(kind) : LockCodes.getMode(in),
+                        isPlain ? List.of() : readSharers(in),
+                        !isPlain && in.getBoolean() ? new Timestamp(in.getLong()) : null);
         in.expectEnd();
         return write;
+    }
+
+    private static List<Timestamp> readSharers(ByteReader in) {
+        List<Timestamp> sharers = new ArrayList<>(0);
+        for (int left = in.getCount(); left > 0; left--) {
+            sharers.add(new Timestamp(in.getLong()));
+        }
+        return sharers;
     }
 }

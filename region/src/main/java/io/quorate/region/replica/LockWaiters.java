@@ -2,16 +2,19 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Statements that wait for other transactions' locks, per key in the order in which their transactions
 /// began: so none loses its place by asking again. When a lock is removed the first in line is woken,
-/// alone: it is the one that can have the lock.
+/// with those whose modes are compatible: they are the ones that can have the lock.
 final class LockWaiters {
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -31,11 +34,21 @@ final class LockWaiters {
     }
 
     /// A statement in line.
-    record Waiter(ByteSlice key, Timestamp start, Promise<Wake> wake) {}
+    ///
+    /// @param isBehindSharer whether a shared lock blocks it. It may stay blocked when one lock goes, or hold a lock
+    ///     that those before it wait for; so it is woken every time and takes nobody's turn
+    record Waiter(
+            ByteSlice key,
+            Timestamp start,
+            RowLock mode,
+            boolean isBehindSharer,
+            Promise<Wake> wake) {}
 
     /// Stands in line. Called under the key's latch, so that no removal is missed.
-    Waiter enlist(ByteSlice key, Timestamp start) {
-        Waiter waiter = new Waiter(key, start, new Promise<>());
+    Waiter enlist(LockInfo blocking, Timestamp start, RowLock mode) {
+        ByteSlice key = blocking.key();
+        boolean isBehindSharer = blocking.mode().isShared() || !blocking.sharers().isEmpty();
+        Waiter waiter = new Waiter(key, start, mode, isBehindSharer, new Promise<>());
         lock.lock();
         try {
             List<Waiter> queue = queues.computeIfAbsent(key, _ -> new ArrayList<>(2));
@@ -78,22 +91,37 @@ final class LockWaiters {
         }
     }
 
-    /// The key's lock was removed.
+    /// A lock of the key was removed or weakened.
     void wakeFirst(ByteSlice key) {
-        Waiter woken = null;
+        List<Waiter> woken = List.of();
         lock.lock();
         try {
             List<Waiter> queue = queues.get(key);
             if (queue != null) {
-                woken = queue.removeFirst();
+                woken = takeNext(queue);
                 forgetIfEmpty(key, queue);
             }
         } finally {
             lock.unlock();
         }
-        if (woken != null) {
-            woken.wake.complete(new Wake.Released());
+        woken.forEach(waiter -> waiter.wake.complete(new Wake.Released()));
+    }
+
+    private static List<Waiter> takeNext(List<Waiter> queue) {
+        List<Waiter> next = new ArrayList<>();
+        RowLock granted = null;
+        for (Iterator<Waiter> each = queue.iterator(); each.hasNext(); ) {
+            Waiter waiter = each.next();
+            if (!waiter.isBehindSharer) {
+                if (granted != null && granted.conflictsWith(waiter.mode)) {
+                    continue;
+                }
+                granted = granted == null ? waiter.mode : granted.orStronger(waiter.mode);
+            }
+            next.add(waiter);
+            each.remove();
         }
+        return next;
     }
 
     /// Ends all waits: leadership was lost, or the borders changed.

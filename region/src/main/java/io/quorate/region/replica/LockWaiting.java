@@ -50,7 +50,7 @@ final class LockWaiting {
         try {
             while (true) {
                 Deadline deadline = Deadline.in(context.env(), tryNanos);
-                switch (pipeline.tryOnce(request.header(), command, deadline, request.start())) {
+                switch (pipeline.tryOnce(request, command, deadline)) {
                     case WritePipeline.Try.Replied replied -> {
                         passOn(wokenFor, replied.reply());
                         return replied.reply();

@@ -9,7 +9,9 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
@@ -22,12 +24,14 @@ import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
+import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers reads on the leader, linearizably.
 ///
-/// In this order: raise the newest read timestamp; wait for one-phase commits on the way to these
+/// In this order: raise the newest read timestamp; wait for one-phase commits and async prewrites on the way to these
 /// keys; make sure, by its lease or else with a majority, that this replica leads, and that everything
 /// committed by then is applied; take the snapshot; check that the borders are still those the request was routed by.
 /// The last comes last because a split may be applied at any moment before: after it the keys may
@@ -89,7 +93,12 @@ final class ReadPipeline {
     /// A replica that has applied up to the returned index has every version of the range up to `read`, or its lock. Zero
     /// if this one cannot tell.
     long readIndex(RegionHeader header, KeyRange range, Timestamp read, Deadline deadline) {
-        if (confirm(header, read, () -> guard.obstacle(range, read), deadline) != null) {
+        if (confirm(
+                        header,
+                        raised(read, RegionFaults.Rule.FOLLOWER_READ_RAISES_NEWEST_READ),
+                        () -> guard.obstacle(range, read),
+                        deadline)
+                != null) {
             return 0;
         }
         long index = machine.appliedIndex();
@@ -143,12 +152,7 @@ final class ReadPipeline {
         return readVersions(
                 request.header(),
                 request.read(),
-                () ->
-                        asked.stream()
-                                .map(range -> guard.obstacle(range, request.read()))
-                                .filter(Objects::nonNull)
-                                .findFirst()
-                                .orElse(null),
+                () -> obstacle(asked, request.read()),
                 deadline,
                 snapshot -> {
                     List<KeyRange> here = new ArrayList<>();
@@ -224,6 +228,44 @@ final class ReadPipeline {
         return new RegionReply.ProgramResult(null, run.result(), resumeAt);
     }
 
+    /// Validates the spans, of which the first must begin in this region, as far as they lie in it.
+    RegionReply validate(RegionRequest.Validate request, Deadline deadline) {
+        KeyRange all =
+                new KeyRange(request.spans().getFirst().start(), request.spans().getLast().end());
+        return read(
+                request.header(),
+                raised(request.commit(), RegionFaults.Rule.VALIDATION_RAISES_NEWEST_READ),
+                () ->
+                        guard.obstacle(all, request.commit()) == null
+                                ? null
+                                : obstacle(request.spans(), request.commit()),
+                deadline,
+                snapshot -> {
+                    RegionDescriptor region = machine.descriptor();
+                    Timestamp safePoint = machine.retention().safePoint();
+                    if (!region.range().contains(all.start())) {
+                        return new RegionError.KeyNotInRegion(region);
+                    }
+                    // A deletion since the snapshot may be collected, with the row that it hid.
+                    return request.snapshot().isBefore(safePoint)
+                            ? new RegionReply.Validated(new KeyError.TooOld(safePoint), null)
+                            : SpanCheck.run(snapshot, region.range(), request);
+                });
+    }
+
+    private ReadGuard.@Nullable Publication obstacle(List<KeyRange> ranges, Timestamp read) {
+        return ranges.stream()
+                .map(range -> guard.obstacle(range, read))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// What a read raises the newest read timestamp to, which is its own unless a test disabled the rule.
+    private Timestamp raised(Timestamp read, RegionFaults.Rule rule) {
+        return context.faults().keeps(rule) ? read : Timestamp.ZERO;
+    }
+
     /// The locks in a range, which must lie in this region as a whole.
     RegionReply scanLocks(RegionRequest.ScanLocks request, Deadline deadline) {
         return locks(
@@ -293,7 +335,7 @@ final class ReadPipeline {
             Function<EngineSnapshot, RegionReply> answer) {
         return read(
                 header,
-                read,
+                raised(read, RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
                 obstacle,
                 deadline,
                 snapshot -> {
@@ -403,10 +445,11 @@ final class ReadPipeline {
             return stored;
         }
         // One that was stored since the snapshot was taken may be in neither, one before in both.
-        SortedMap<ByteSlice, LockInfo> all = new TreeMap<>();
-        held.forEach(lock -> all.put(lock.key(), lock));
-        stored.forEach(lock -> all.put(lock.key(), lock));
-        return LockPage.of(all.values(), limit).locks();
+        SortedSet<LockInfo> all =
+                new TreeSet<>(Comparator.comparing(LockInfo::key).thenComparing(LockInfo::start));
+        all.addAll(stored);
+        all.addAll(held);
+        return LockPage.of(all, limit).locks();
     }
 
     private static List<LockInfo> locks(
@@ -415,9 +458,10 @@ final class ReadPipeline {
         try (EngineSnapshot.Cursor cursor =
                 snapshot.cursor(Family.LOCK, range.start(), range.end())) {
             for (cursor.seekToFirst(); cursor.valid() && !page.isFull(); cursor.next()) {
-                LockRecord lock = LockRecord.decode(cursor.value());
-                if (wanted.test(lock)) {
-                    page.add(lock.info(cursor.key()));
+                for (LockRecord lock : LockRecord.decodeAll(cursor.value())) {
+                    if (wanted.test(lock) && !page.isFull()) {
+                        page.add(lock.info(cursor.key()));
+                    }
                 }
             }
         }

@@ -16,11 +16,13 @@ import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.codec.ReadIndexRequest;
+import io.quorate.region.command.CheckSecondaryLocksCommand;
 import io.quorate.region.command.CheckTxnStatusCommand;
 import io.quorate.region.command.CommitCommand;
 import io.quorate.region.command.PessimisticRollbackCommand;
@@ -277,6 +279,7 @@ public final class RegionReplica {
             case RegionRequest.ScanEach scan -> open.reads.scanEach(scan, deadline);
             case RegionRequest.RunProgram run -> open.reads.runProgram(run, deadline);
             case RegionRequest.ScanLocks scan -> open.reads.scanLocks(scan, deadline);
+            case RegionRequest.Validate validate -> open.reads.validate(validate, deadline);
             case RegionRequest.Prewrite prewrite -> prewrite(open, prewrite, deadline);
             case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, timeoutNanos);
             case RegionRequest.PessimisticRollback rollback ->
@@ -287,6 +290,8 @@ public final class RegionReplica {
                     run(open, request, new RollbackCommand(rollback), deadline);
             case RegionRequest.CheckTxnStatus check ->
                     run(open, request, new CheckTxnStatusCommand(check), deadline);
+            case RegionRequest.CheckSecondaryLocks check ->
+                    run(open, request, new CheckSecondaryLocksCommand(check), deadline);
             case RegionRequest.ResolveLock resolve ->
                     run(open, request, new ResolveLockCommand(resolve), deadline);
             case RegionRequest.ResolveRange resolve ->
@@ -315,11 +320,11 @@ public final class RegionReplica {
         Function<Timestamp, WriteCommand> command =
                 newestRead ->
                         new PrewriteCommand(prewrite, newestRead, context.faults().skipLockCheck());
-        if (!prewrite.onePhase()) {
+        if (!prewrite.computesCommit()) {
             return run(open, prewrite, command.apply(Timestamp.ZERO), deadline);
         }
         List<ByteSlice> keys = prewrite.mutations().stream().map(Mutation::key).toList();
-        return open.writes.runOnePhase(prewrite.header(), keys, command, deadline);
+        return open.writes.runComputingCommit(prewrite.header(), keys, command, deadline);
     }
 
     private RegionReply split(
@@ -451,7 +456,10 @@ public final class RegionReplica {
 
     private void trySync(Leadership.Reign reign) {
         try {
-            guard.read(context.oracle().next());
+            Timestamp now = context.oracle().next();
+            if (context.faults().keeps(RegionFaults.Rule.NEW_LEADER_RAISES_NEWEST_READ)) {
+                guard.read(now);
+            }
             reign.markSynced();
         } catch (QuorateException e) {
             log.info(

@@ -17,8 +17,10 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.WriteCommand;
 import io.quorate.region.mvcc.HeldLocks;
@@ -91,9 +93,9 @@ final class WritePipeline {
         return replyOf(attempt.run(_ -> command));
     }
 
-    /// Runs a one-phase commit: its command needs the newest read timestamp, taken after readers can
-    /// see that its keys are about to change.
-    RegionReply runOnePhase(
+    /// Runs a one-phase commit or an async prewrite: its command needs the newest read timestamp, taken after readers
+    /// can see that its keys are about to change.
+    RegionReply runComputingCommit(
             RegionHeader header,
             List<ByteSlice> keys,
             Function<Timestamp, WriteCommand> command,
@@ -101,11 +103,10 @@ final class WritePipeline {
         return replyOf(new Attempt(header, keys, deadline, true, null).run(command));
     }
 
-    /// Runs a command once, standing in line under the latches if a lock is in its way.
-    ///
-    /// @param start of the transaction that stands in line
-    Try tryOnce(RegionHeader header, WriteCommand command, Deadline deadline, Timestamp start) {
-        return new Attempt(header, command.keys(), deadline, false, start).run(_ -> command);
+    /// Runs the command of a lock request once, standing in line under the latches if a lock is in its way.
+    Try tryOnce(RegionRequest.PessimisticLock request, WriteCommand command, Deadline deadline) {
+        return new Attempt(request.header(), command.keys(), deadline, false, request)
+                .run(_ -> command);
     }
 
     /// Has the log keep the locks that only this leader has, and those that come in the next moments:
@@ -164,10 +165,10 @@ final class WritePipeline {
         private final RegionHeader header;
         private final List<ByteSlice> keys;
         private final Deadline deadline;
-        private final boolean onePhase;
+        private final boolean computesCommit;
 
-        /// The start of a transaction that may wait for locks; null if it must not.
-        private final @Nullable Timestamp waiter;
+        /// The request that may wait for locks; null if it must not.
+        private final RegionRequest.@Nullable PessimisticLock waiter;
 
         private ReadGuard.@Nullable Publication publication;
 
@@ -175,12 +176,12 @@ final class WritePipeline {
                 RegionHeader header,
                 List<ByteSlice> keys,
                 Deadline deadline,
-                boolean onePhase,
-                @Nullable Timestamp waiter) {
+                boolean computesCommit,
+                RegionRequest.@Nullable PessimisticLock waiter) {
             this.header = header;
             this.keys = keys;
             this.deadline = deadline;
-            this.onePhase = onePhase;
+            this.computesCommit = computesCommit;
             this.waiter = waiter;
         }
 
@@ -238,7 +239,8 @@ final class WritePipeline {
             }
             change(reign.held(), judged);
             if (waiter != null && reply.error() instanceof KeyError.Locked locked) {
-                return new Decision.InLine(locked, waiters.enlist(locked.lock().key(), waiter));
+                return new Decision.InLine(
+                        locked, waiters.enlist(locked.lock(), waiter.start(), waiter.mode()));
             }
             return new Decision.Done(judged, reign);
         }
@@ -253,7 +255,7 @@ final class WritePipeline {
             if (reign == null) {
                 return routing.notLeading();
             }
-            if (onePhase && !reign.isSynced()) {
+            if (computesCommit && !reign.isSynced()) {
                 return new RegionError.ServerBusy("the new leader has no timestamp yet");
             }
             return routing.outside(keys);
@@ -261,8 +263,12 @@ final class WritePipeline {
 
         private Judged evaluate(Function<Timestamp, WriteCommand> command, HeldLocks held) {
             Timestamp newestRead = Timestamp.ZERO;
-            if (onePhase) {
-                publication = guard.publish(keys);
+            if (computesCommit) {
+                publication =
+                        guard.publish(
+                                context.faults().keeps(RegionFaults.Rule.READ_WAITS_FOR_PREWRITE)
+                                        ? keys
+                                        : List.of());
                 newestRead = guard.newestRead();
             }
             WriteCommand ready = command.apply(newestRead);
@@ -285,22 +291,24 @@ final class WritePipeline {
                                     held)) {
                 reader.expectLocksOf(keys);
                 WriteCommand.Outcome outcome = ready.evaluate(reader);
+                guard.read(outcome.read());
                 if (publication != null
                         && outcome.reply() instanceof RegionReply.Prewritten prewritten
-                        && prewritten.committedAt() != null) {
-                    publication.willCommitAt(prewritten.committedAt());
-                    context.metrics().onePhaseCommits().increment();
+                        && prewritten.error() == null) {
+                    publication.willCommitAt(prewritten.minCommit());
+                    if (prewritten.committedAt() != null) {
+                        context.metrics().onePhaseCommits().increment();
+                    }
                 }
+
                 return new Judged(ready, outcome);
             }
         }
 
         private void change(HeldLocks held, Judged judged) {
-            for (HeldLocks.Change change : judged.outcome().held()) {
-                held.change(change);
-                if (change.lock() == null && !waiters.isEmpty()) {
-                    waiters.wakeFirst(change.key());
-                }
+            judged.outcome().held().forEach(held::change);
+            if (!waiters.isEmpty()) {
+                judged.outcome().freed().forEach(waiters::wakeFirst);
             }
         }
 

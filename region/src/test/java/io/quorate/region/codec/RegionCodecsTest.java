@@ -9,7 +9,9 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -23,6 +25,7 @@ import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.TxnStatus;
 import io.quorate.tso.api.Timestamp;
 import java.util.Arrays;
@@ -38,7 +41,17 @@ class RegionCodecsTest {
     private static final RegionEpoch EPOCH = new RegionEpoch(3, 2);
     private static final RegionHeader HEADER = new RegionHeader(new RegionId(900), EPOCH);
     private static final LockInfo LOCK =
-            new LockInfo(KEY, LockKind.PUT, START, OTHER, 3_000, LATER, START);
+            new LockInfo(
+                    KEY,
+                    LockKind.PUT,
+                    START,
+                    OTHER,
+                    3_000,
+                    LATER,
+                    START,
+                    RowLock.SHARE,
+                    CommitProtocol.VALIDATED,
+                    List.of(LATER));
     private static final RegionDescriptor REGION =
             new RegionDescriptor(
                     new RegionId(2),
@@ -79,6 +92,7 @@ class RegionCodecsTest {
         List<TxnStatus> statuses =
                 List.of(
                         new TxnStatus.Live(LOCK, LATER),
+                        new TxnStatus.Async(LOCK, List.of(KEY, OTHER)),
                         new TxnStatus.Committed(START),
                         new TxnStatus.RolledBack(),
                         new TxnStatus.PessimisticLockGone(),
@@ -158,6 +172,43 @@ class RegionCodecsTest {
                 new RegionRequest.PessimisticLock(
                         HEADER, keys, KEY, START, LATER, 3_000, 0, false, true, false),
                 new RegionRequest.PessimisticRollback(HEADER, keys, START, LATER),
+                new RegionRequest.PessimisticRollback(
+                        HEADER, keys, START, LATER, RowLock.KEY_SHARE),
+                new RegionRequest.PessimisticLock(
+                        HEADER,
+                        keys,
+                        KEY,
+                        START,
+                        LATER,
+                        3_000,
+                        0,
+                        false,
+                        false,
+                        true,
+                        RowLock.NO_KEY_UPDATE,
+                        new HeldLock(RowLock.SHARE, START)),
+                new RegionRequest.Prewrite(
+                        HEADER,
+                        List.of(
+                                new Mutation(
+                                        LockKind.LOCK,
+                                        KEY,
+                                        ByteSlice.EMPTY,
+                                        false,
+                                        true,
+                                        START,
+                                        RowLock.KEY_SHARE)),
+                        KEY,
+                        START,
+                        LATER,
+                        1,
+                        false,
+                        LATER,
+                        CommitProtocol.ASYNC,
+                        List.of(OTHER)),
+                new RegionRequest.Validate(
+                        HEADER, List.of(range), START, Timestamp.ZERO, LATER, List.of(START)),
+                new RegionRequest.CheckSecondaryLocks(HEADER, keys, START, LATER, true),
                 new RegionRequest.Commit(HEADER, keys, START, LATER),
                 new RegionRequest.Rollback(HEADER, keys, START, true),
                 new RegionRequest.CheckTxnStatus(HEADER, KEY, START, LATER, START, true, false),
@@ -199,6 +250,7 @@ class RegionCodecsTest {
                 new RegionReply.ProgramResult(null, KEY, OTHER),
                 new RegionReply.ProgramResult(new KeyError.Locked(LOCK), ByteSlice.EMPTY, null),
                 new RegionError.NotLeader(new NodeId(2)),
+                new RegionReply.Validated(null, KEY),
                 new RegionError.NotLeader(null),
                 new RegionError.EpochNotMatch(List.of(REGION)),
                 new RegionError.RegionNotFound(new RegionId(4)),

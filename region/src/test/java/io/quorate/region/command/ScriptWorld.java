@@ -3,8 +3,10 @@ package io.quorate.region.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -15,6 +17,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.TxnStatus;
@@ -25,16 +28,19 @@ import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.Retention;
+import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.WriteRecord;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One region without Raft: runs the commands of a script on an engine in memory and shows what they
@@ -65,7 +71,10 @@ final class ScriptWorld {
                                             HEADER,
                                             line.keys(),
                                             line.time("start"),
-                                            line.time("for_update"))));
+                                            line.time("for_update"),
+                                            line.has("keep")
+                                                    ? RowLock.valueOf(line.text("keep"))
+                                                    : null)));
             case "commit" ->
                     write(
                             new CommitCommand(
@@ -83,6 +92,16 @@ final class ScriptWorld {
                                             line.time("start"),
                                             line.has("protect"))));
             case "check_txn_status" -> write(checkTxnStatus(line));
+            case "check_secondaries" ->
+                    write(
+                            new CheckSecondaryLocksCommand(
+                                    new RegionRequest.CheckSecondaryLocks(
+                                            HEADER,
+                                            line.keys(),
+                                            line.time("start"),
+                                            Timestamp.ZERO,
+                                            line.has("rollback_if_missing"))));
+            case "validate" -> validate(line);
             case "resolve" ->
                     write(
                             new ResolveLockCommand(
@@ -130,6 +149,25 @@ final class ScriptWorld {
         return List.of(deleted + " deleted");
     }
 
+    private List<String> validate(ScriptLine line) {
+        List<KeyRange> spans = List.of(new KeyRange(line.key("from"), line.key("to")));
+        Timestamp start = line.time("start");
+        try (EngineSnapshot snapshot = engine.snapshot()) {
+            return List.of(
+                    show(
+                            SpanCheck.run(
+                                    snapshot,
+                                    KeyRange.ALL,
+                                    new RegionRequest.Validate(
+                                            HEADER,
+                                            spans,
+                                            start,
+                                            start,
+                                            line.time("commit"),
+                                            List.of()))));
+        }
+    }
+
     private List<String> write(WriteCommand command) {
         RegionReply.Answer refusal = command.refusalAt(retention.safePoint());
         if (refusal != null) {
@@ -170,12 +208,14 @@ final class ScriptWorld {
                         line.time("for_update", Timestamp.ZERO),
                         line.number("ttl", 3000),
                         line.has("one_phase"),
-                        line.time("max_commit", Timestamp.MAX)),
+                        line.time("max_commit", Timestamp.MAX),
+                        line.has("async") ? CommitProtocol.ASYNC : CommitProtocol.TWO_PHASE,
+                        line.has("keys") ? line.keys() : List.of()),
                 line.time("max_read", Timestamp.ZERO),
                 line.has("ignore_locks"));
     }
 
-    /// `key[:value][,pessimistic][,floor=N]`
+    /// `key[:value][,pessimistic][,floor=N][,mode=MODE]`
     private static Mutation mutation(
             LockKind kind, boolean mustNotExist, String text, Timestamp start) {
         String[] parts = text.split(",");
@@ -185,16 +225,20 @@ final class ScriptWorld {
                 colon < 0 ? ByteSlice.EMPTY : ScriptLine.parseValue(parts[0].substring(colon + 1));
         boolean pessimistic = false;
         Timestamp floor = start;
+        RowLock mode = RowLock.of(kind);
         for (int i = 1; i < parts.length; i++) {
             if (parts[i].equals("pessimistic")) {
                 pessimistic = true;
+            } else if (parts[i].startsWith("mode=")) {
+                mode = RowLock.valueOf(parts[i].substring("mode=".length()));
             } else if (parts[i].startsWith("floor=")) {
                 floor = ScriptLine.parseTime(parts[i].substring("floor=".length()));
             } else {
                 throw new IllegalArgumentException("no such part of a mutation: " + parts[i]);
             }
         }
-        return new Mutation(kind, ByteSlice.utf8(key), value, mustNotExist, pessimistic, floor);
+        return new Mutation(
+                kind, ByteSlice.utf8(key), value, mustNotExist, pessimistic, floor, mode);
     }
 
     private static WriteCommand pessimisticLock(ScriptLine line) {
@@ -209,7 +253,12 @@ final class ScriptWorld {
                         0,
                         line.has("must_not_exist"),
                         line.has("newest"),
-                        line.has("return_values")));
+                        line.has("return_values"),
+                        RowLock.valueOf(line.text("mode", "UPDATE")),
+                        line.has("upgraded")
+                                ? new HeldLock(
+                                        RowLock.valueOf(line.text("upgraded")), line.time("start"))
+                                : null));
     }
 
     private static WriteCommand checkTxnStatus(ScriptLine line) {
@@ -307,16 +356,22 @@ final class ScriptWorld {
     }
 
     private List<String> state() {
-        SortedMap<ByteSlice, String> locked = new TreeMap<>();
-        held.in(KeyRange.ALL, _ -> true)
-                .forEach(lock -> locked.put(lock.key(), "lock " + show(lock)));
+        SortedMap<LockInfo, String> locked =
+                new TreeMap<>(Comparator.comparing(LockInfo::key).thenComparing(LockInfo::start));
+        held.in(KeyRange.ALL, _ -> true).forEach(lock -> locked.put(lock, "lock " + show(lock)));
         List<String> out = new ArrayList<>();
         try (EngineSnapshot snapshot = engine.snapshot()) {
             try (EngineSnapshot.Cursor locks = all(snapshot, Family.LOCK)) {
                 for (locks.seekToFirst(); locks.valid(); locks.next()) {
-                    LockRecord lock = LockRecord.decode(locks.value());
-                    String text = "lock " + show(lock.info(locks.key())) + value(lock.shortValue());
-                    assertThat(locked.put(locks.key(), text)).as("a key has one lock").isNull();
+                    for (LockRecord lock : LockRecord.decodeAll(locks.value())) {
+                        LockInfo info = lock.info(locks.key());
+                        assertThat(
+                                        locked.put(
+                                                info,
+                                                "lock " + show(info) + value(lock.shortValue())))
+                                .as("a transaction has one lock on a key")
+                                .isNull();
+                    }
                 }
             }
             out.addAll(locked.values());
@@ -332,6 +387,9 @@ final class ScriptWorld {
                                     + record.kind()
                                     + " start="
                                     + ScriptLine.show(record.start())
+                                    + record.sharers().stream()
+                                            .map(sharer -> "," + ScriptLine.show(sharer))
+                                            .collect(Collectors.joining())
                                     + (record.protectedRollback() ? " protected" : "")
                                     + value(record.shortValue()));
                 }
@@ -375,7 +433,7 @@ final class ScriptWorld {
                 }
                 yield text.toString();
             }
-            case RegionReply.Done _ -> "ok";
+            case RegionReply.Done _, RegionReply.Validated _ -> "ok";
             case RegionReply.Status status -> show(status.status());
             case RegionReply.Values _,
                     RegionReply.Rows _,
@@ -398,6 +456,11 @@ final class ScriptWorld {
                             + live.lock().ttlMillis();
             case TxnStatus.Committed committed ->
                     "committed at " + ScriptLine.show(committed.commit());
+            case TxnStatus.Async async ->
+                    "async min_commit="
+                            + ScriptLine.show(async.lock().minCommit())
+                            + " secondaries="
+                            + async.secondaries().stream().map(ByteSlice::toUtf8).toList();
             case TxnStatus.RolledBack _ -> "rolled back";
             case TxnStatus.PessimisticLockGone _ -> "pessimistic lock gone";
             case TxnStatus.Missing _ -> "missing";
@@ -451,6 +514,8 @@ final class ScriptWorld {
                 + " for_update="
                 + ScriptLine.show(lock.forUpdate())
                 + " min_commit="
-                + ScriptLine.show(lock.minCommit());
+                + ScriptLine.show(lock.minCommit())
+                + (lock.mode() == RowLock.of(lock.kind()) ? "" : " " + lock.mode())
+                + (lock.sharers().isEmpty() ? "" : " and " + lock.sharers());
     }
 }

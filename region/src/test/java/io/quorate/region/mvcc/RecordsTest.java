@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RecordsTest {
@@ -56,5 +60,62 @@ class RecordsTest {
         assertThatThrownBy(() -> LockRecord.decode(ByteSlice.wrap(lock)))
                 .isInstanceOf(CorruptBytes.class)
                 .hasMessageContaining("version 99");
+    }
+
+    @Test
+    void aLockOfVersionOneIsRead() {
+        ByteSlice stored =
+                ByteSlice.wrap(
+                        HexFormat.of()
+                                .parseHex(
+                                        "0101"
+                                                + "000000000000000a"
+                                                + "0170"
+                                                + "64"
+                                                + "000000000000000c"
+                                                + "000000000000000d"
+                                                + "00"));
+        assertThat(LockRecord.decodeAll(stored))
+                .containsExactly(
+                        new LockRecord(
+                                LockKind.PUT,
+                                new Timestamp(10),
+                                ByteSlice.utf8("p"),
+                                100,
+                                new Timestamp(12),
+                                new Timestamp(13),
+                                null,
+                                RowLock.NO_KEY_UPDATE,
+                                CommitProtocol.TWO_PHASE,
+                                List.of()));
+    }
+
+    @Test
+    void aReaderGetsTheLockThatIsNotShared() {
+        LockRecord put =
+                new LockRecord(
+                        LockKind.PUT,
+                        new Timestamp(10),
+                        ByteSlice.EMPTY,
+                        1,
+                        Timestamp.ZERO,
+                        new Timestamp(11),
+                        null,
+                        RowLock.NO_KEY_UPDATE,
+                        CommitProtocol.ASYNC,
+                        List.of(ByteSlice.utf8("s")));
+        LockRecord shared =
+                new LockRecord(
+                                LockKind.LOCK,
+                                new Timestamp(8),
+                                ByteSlice.EMPTY,
+                                1,
+                                Timestamp.ZERO,
+                                new Timestamp(9),
+                                null)
+                        .withMode(RowLock.KEY_SHARE);
+        ByteSlice stored = LockRecord.encode(List.of(shared, put));
+        assertThat(LockRecord.decode(stored)).isEqualTo(put);
+        assertThat(LockRecord.decodeAll(stored)).containsExactly(put, shared);
     }
 }

@@ -3,10 +3,15 @@ package io.quorate.region.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.replica.LockWaiters.Waiter;
 import io.quorate.region.replica.LockWaiters.Wake;
 import io.quorate.tso.api.Timestamp;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LockWaitersTest {
@@ -18,8 +23,8 @@ class LockWaitersTest {
 
     @Test
     void oneIsWokenAtATimeTheOldestTransactionFirst() {
-        Waiter second = waiters.enlist(KEY, SECOND);
-        Waiter first = waiters.enlist(KEY, FIRST);
+        Waiter second = enlist(KEY, SECOND, RowLock.UPDATE, RowLock.UPDATE);
+        Waiter first = enlist(KEY, FIRST, RowLock.UPDATE, RowLock.UPDATE);
         waiters.wakeFirst(KEY);
         assertThat(first.wake().peek()).isEqualTo(new Wake.Released());
         assertThat(second.wake().isDone()).isFalse();
@@ -30,8 +35,8 @@ class LockWaitersTest {
 
     @Test
     void oneThatLeftIsNotWoken() {
-        Waiter first = waiters.enlist(KEY, FIRST);
-        Waiter second = waiters.enlist(KEY, SECOND);
+        Waiter first = enlist(KEY, FIRST, RowLock.UPDATE, RowLock.UPDATE);
+        Waiter second = enlist(KEY, SECOND, RowLock.UPDATE, RowLock.UPDATE);
         waiters.delist(first);
         waiters.wakeFirst(KEY);
         assertThat(first.wake().isDone()).isFalse();
@@ -41,11 +46,47 @@ class LockWaitersTest {
     @Test
     void allAreSentAwayTogether() {
         RegionError error = new RegionError.NotLeader(null);
-        Waiter first = waiters.enlist(KEY, FIRST);
-        Waiter second = waiters.enlist(ByteSlice.utf8("l"), SECOND);
+        Waiter first = enlist(KEY, FIRST, RowLock.UPDATE, RowLock.UPDATE);
+        Waiter second = enlist(ByteSlice.utf8("l"), SECOND, RowLock.UPDATE, RowLock.UPDATE);
         waiters.rerouteAll(error);
         assertThat(first.wake().peek()).isEqualTo(new Wake.Rerouted(error));
         assertThat(second.wake().peek()).isEqualTo(new Wake.Rerouted(error));
         assertThat(waiters.isEmpty()).isTrue();
+    }
+
+    @Test
+    void allThatCanShareTheLockAreWokenTogether() {
+        Waiter first = enlist(KEY, FIRST, RowLock.SHARE, RowLock.UPDATE);
+        Waiter second = enlist(KEY, SECOND, RowLock.NO_KEY_UPDATE, RowLock.UPDATE);
+        Waiter third = enlist(KEY, new Timestamp(6), RowLock.KEY_SHARE, RowLock.UPDATE);
+        waiters.wakeFirst(KEY);
+        assertThat(List.of(first, second, third))
+                .map(each -> each.wake().isDone())
+                .containsExactly(true, false, true);
+    }
+
+    @Test
+    void oneBehindASharerTakesNobodysTurn() {
+        Waiter first = enlist(KEY, FIRST, RowLock.UPDATE, RowLock.KEY_SHARE);
+        Waiter second = enlist(KEY, SECOND, RowLock.NO_KEY_UPDATE, RowLock.NO_KEY_UPDATE);
+        waiters.wakeFirst(KEY);
+        assertThat(List.of(first, second)).allMatch(each -> each.wake().isDone());
+    }
+
+    private Waiter enlist(ByteSlice key, Timestamp start, RowLock wanted, RowLock held) {
+        Timestamp holder = Timestamp.ZERO;
+        LockInfo blocking =
+                new LockInfo(
+                        key,
+                        LockKind.PESSIMISTIC,
+                        holder,
+                        key,
+                        1,
+                        holder,
+                        FIRST,
+                        held,
+                        CommitProtocol.TWO_PHASE,
+                        List.of());
+        return waiters.enlist(blocking, start, wanted);
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction, used by one thread at a time. Writes are kept in memory until commit; reads see
+/// One transaction, used by one thread at a time. Writes are buffered until commit; reads see
 /// them. Errors are [QuorateException]s: NEWER_ROW (run the statement again), SERIALIZATION_FAILURE,
 /// DEADLOCK_DETECTED, LOCK_NOT_AVAILABLE, TRANSACTION_RESOLUTION_UNKNOWN, CANNOT_CONNECT_NOW. After
 /// any error but NEWER_ROW and LOCK_NOT_AVAILABLE only `rollback` may be called.
@@ -88,6 +89,13 @@ public interface Transaction {
     /// where there is none, and `skipped` where SKIP_LOCKED passed a key over. In OPTIMISTIC mode the
     /// keys are only noted, checked at commit, and their values are those of the snapshot. A version
     /// newer than the snapshot ends in NEWER_ROW (READ COMMITTED) or SERIALIZATION_FAILURE.
+    ///
+    /// Only locks and commits in a conflicting mode count. With KEY_SHARE a value tells no more than that the row exists.
+    default List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        return lock(keys, wait);
+    }
+
+    /// Locks in the mode UPDATE until the transaction ends: [#rollbackTo] releases neither these locks nor earlier ones.
     List<LockedRow> lock(List<ByteSlice> keys, WaitPolicy wait);
 
     /// Whether rows that a statement reads and then writes need no [#lock]: their commit finds out whether
@@ -97,7 +105,23 @@ public interface Transaction {
     /// Locks a row and returns its newest value, without a look at it before; null, and no lock, where
     /// there is none. At READ COMMITTED the row may be newer than the statement's snapshot, which then
     /// moves on. As a read followed by [#lock], but in one step.
+    default @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
+        return lockNewest(key);
+    }
+
+    /// In the mode UPDATE.
     @Nullable ByteSlice lockNewest(ByteSlice key);
+
+    /// Declares that the statement changes a key column of a row: its lock becomes UPDATE, by [#endStatement] at the
+    /// latest. A put alone counts as NO_KEY_UPDATE, a deletion as UPDATE.
+    default void changesKeyOf(ByteSlice key) {}
+
+    /// Declares a range that was read on this transaction's behalf through [TransactionManager#readAt], so that a
+    /// SERIALIZABLE commit validates it.
+    default void countAsRead(KeyRange range) {}
+
+    /// Leaves later reads inside a range out of a SERIALIZABLE commit's validation: something else protects them.
+    default void excludeFromValidation(KeyRange range) {}
 
     void put(ByteSlice key, ByteSlice value);
 
@@ -134,10 +158,10 @@ public interface Transaction {
         return 0;
     }
 
-    /// Marks the writes so far; the answer is given to [#rollbackTo].
+    /// Marks the writes and locks so far; the answer is given to [#rollbackTo].
     int savepoint();
 
-    /// Takes back the writes since the savepoint. Locks stay until the end.
+    /// Takes back the writes since the savepoint, and releases the locks taken since. Later savepoints are void.
     void rollbackTo(int savepoint);
 
     /// Declares that `parent` is blocked until this transaction ends, so that deadlock detection counts
@@ -179,6 +203,11 @@ public interface Transaction {
 
         /// Inside [#read], locks a row of the view. At READ COMMITTED a newer version is locked and returned, since
         /// a cursor cannot restart. Null if the row is gone, skipped, or was written by this transaction since.
+        default @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
+            return lock(key, wait);
+        }
+
+        /// In the mode UPDATE.
         @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait);
     }
 

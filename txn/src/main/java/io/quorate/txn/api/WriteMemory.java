@@ -7,7 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// How much all transactions that share a heap may hold of writes and locks.
 public final class WriteMemory {
+    private static final long TRANSACTION_BYTES_MAX = 10L << 30;
+    private static final long RESIDENT_BYTES_MAX = 32L << 20;
+
     private final long bytesMax;
+    private final long transactionBytesMax;
     private final AtomicLong heldBytes = new AtomicLong();
 
     private final HeapBudget heap;
@@ -18,6 +22,12 @@ public final class WriteMemory {
     }
 
     public WriteMemory(long bytesMax, HeapBudget heap) {
+        this(bytesMax, heap, TRANSACTION_BYTES_MAX);
+    }
+
+    /// @param transactionBytesMax the keys and values that one transaction may write, in memory or not
+    public WriteMemory(long bytesMax, HeapBudget heap, long transactionBytesMax) {
+        this.transactionBytesMax = transactionBytesMax;
         this.heap = heap;
         this.bytesMax = bytesMax;
     }
@@ -30,6 +40,15 @@ public final class WriteMemory {
     /// The budget in whose total this counts.
     public HeapBudget heap() {
         return heap;
+    }
+
+    public long transactionBytesMax() {
+        return transactionBytesMax;
+    }
+
+    /// How many bytes of values a transaction keeps in memory; further ones spill to disk.
+    public long residentBytesMax() {
+        return Math.min(RESIDENT_BYTES_MAX, bytesMax / 8);
     }
 
     public long heldBytes() {

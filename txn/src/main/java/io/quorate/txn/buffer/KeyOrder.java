@@ -86,7 +86,16 @@ final class KeyOrder {
         leaf.size++;
     }
 
-    void remove(ByteSlice key) {
+    /// Undoes the newest write of a key.
+    void takeBack(int write) {
+        if (log.replaced(write) == WriteLog.NONE) {
+            remove(log.key(write));
+        } else {
+            put(log.key(write), log.replaced(write));
+        }
+    }
+
+    private void remove(ByteSlice key) {
         Place place = find(key);
         if (place.isFound()) {
             Leaf leaf = leaves.get(place.leaf());

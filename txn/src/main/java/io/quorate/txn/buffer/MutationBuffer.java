@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// since a savepoint can be taken back, and the newest of each key in the order of the keys. Used by one
 /// thread.
 ///
-/// A mark is a position in that log.
+/// A mark is a position in that log. Keys stay in memory; the values of a large transaction spill to a file.
 public final class MutationBuffer {
     /// A key with its value. Regions copy them whole, through their logs and to each other, and nothing else gets
     /// through meanwhile.
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
     /// What a write takes besides its key and value: here, for the error if the row exists, for its lock,
-    /// and among the keys to be committed. Measured: 60 to 130 bytes, more for long keys.
-    private static final int MEMORY_BYTES = 200;
+    /// and among the keys to be committed. About 50 bytes, and as many and the key again for a lock.
+    private static final int MEMORY_BYTES = 120;
 
     /// What a write adds to the request that commits it, besides its key and value.
     private static final int REQUEST_BYTES = 96;
@@ -35,8 +35,8 @@ public final class MutationBuffer {
     /// So much memory is taken at a time.
     private static final long STEP_BYTES = 64 << 10;
 
-    private final WriteLog log = new WriteLog();
-    private final KeyOrder order = new KeyOrder(log);
+    private final WriteLog log;
+    private final KeyOrder order;
     private final WriteMemory memory;
 
     /// Ascending, at most one per mark.
@@ -45,6 +45,9 @@ public final class MutationBuffer {
     /// Of keys and values in the log.
     private long bytes;
 
+    /// Of these, in memory.
+    private long residentBytes;
+
     private long takenBytes;
 
     private long lockBytes;
@@ -52,7 +55,14 @@ public final class MutationBuffer {
     /// Writes from this number on are not shown.
     private int hiddenFrom = Integer.MAX_VALUE;
 
+    /// One that keeps everything in memory.
     public MutationBuffer(WriteMemory memory) {
+        this(memory, null);
+    }
+
+    public MutationBuffer(WriteMemory memory, @Nullable Supplier<SpillFile> files) {
+        this.log = new WriteLog(files);
+        this.order = new KeyOrder(log);
         this.memory = memory;
     }
 
@@ -85,10 +95,29 @@ public final class MutationBuffer {
                     .withDetail("A row has at most " + ENTRY_BYTES_MAX + " bytes.")
                     .withHint("Store it in parts, or outside of the database.");
         }
-        reserve(bytes + newBytes + (long) MEMORY_BYTES * (log.size() + 1));
+        if (bytes + newBytes > memory.transactionBytesMax()) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "the transaction writes more than "
+                                    + (memory.transactionBytesMax() >> 20)
+                                    + " MiB")
+                    .withDetail("Rows and index entries count against the transaction size limit.")
+                    .withHint("Split it into smaller transactions.");
+        }
+        boolean spills =
+                value != null
+                        && value.length() > WriteLog.SPILLED_BYTES
+                        && log.canSpill()
+                        && residentBytes + newBytes > memory.residentBytesMax();
+        ByteSlice resident = value != null && spills ? log.spill(value) : value;
+        reserve(residentBytes + sizeOf(key, resident) + (long) MEMORY_BYTES * (log.size() + 1));
         bytes += newBytes;
+        residentBytes += sizeOf(key, resident);
         int replaced = order.put(key, log.size());
-        log.add(key, value, duplicate, floor, replaced);
+        log.add(key, resident, duplicate, floor, replaced);
+        if (spills) {
+            log.markSpilled();
+        }
     }
 
     /// Counts a key that is about to be locked; throws as [#put]. The charge of a write includes its lock, so the
@@ -99,6 +128,16 @@ public final class MutationBuffer {
         lockBytes = sum;
     }
 
+    /// What [#countLock] has counted.
+    public long lockBytes() {
+        return lockBytes;
+    }
+
+    /// The locks counted since [#lockBytes] had that value are released.
+    public void uncountLocks(long before) {
+        lockBytes = before;
+    }
+
     private void reserve(long memoryBytes) {
         if (memoryBytes > takenBytes) {
             long more = Math.max(STEP_BYTES, memoryBytes - takenBytes);
@@ -107,8 +146,9 @@ public final class MutationBuffer {
         }
     }
 
-    /// Gives the memory back. The writes may be looked at still.
+    /// Gives the memory and the file back. The keys may be looked at still.
     public void release() {
+        log.deleteFile();
         memory.giveBack(takenBytes);
         takenBytes = 0;
     }
@@ -140,6 +180,11 @@ public final class MutationBuffer {
         return order.get(key) != WriteLog.NONE;
     }
 
+    public boolean mustNotExist(ByteSlice key) {
+        int write = order.get(key);
+        return write != WriteLog.NONE && log.duplicate(write) != null;
+    }
+
     /// The error for a key that must not exist and does; null if it may.
     public @Nullable QuorateException duplicateOf(ByteSlice key) {
         int inserted = order.get(key);
@@ -169,6 +214,11 @@ public final class MutationBuffer {
     /// for.
     public List<Write> all() {
         return log.view(order.writes(0, order.size()));
+    }
+
+    /// The keys of [#all], which need no file.
+    public List<ByteSlice> keys() {
+        return log.keys(order.writes(0, order.size()));
     }
 
     /// Whether there is any, shown or not.
@@ -256,14 +306,12 @@ public final class MutationBuffer {
     public void rollbackTo(int mark) {
         Check.that(mark >= 0 && mark <= log.size(), "a mark lies within the log: %s", mark);
         for (int write = log.size() - 1; write >= mark; write--) {
-            ByteSlice key = log.key(write);
-            bytes -= sizeOf(key, log.value(write));
-            if (log.replaced(write) == WriteLog.NONE) {
-                order.remove(key);
-            } else {
-                order.put(key, log.replaced(write));
-            }
+            int keyBytes = log.key(write).length();
+            bytes -= (long) keyBytes + log.valueLength(write);
+            residentBytes -= (long) keyBytes + log.residentLength(write);
+            order.takeBack(write);
         }
+
         log.cut(mark);
         List<WriteHorizon> passed = new ArrayList<>();
         while (!horizons.isEmpty() && horizons.getLast().mark() > mark) {

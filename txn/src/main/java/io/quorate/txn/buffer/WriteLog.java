@@ -1,6 +1,7 @@
 package io.quorate.txn.buffer;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.buffer.MutationBuffer.Write;
@@ -11,6 +12,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Writes in the order in which they came, numbered from 0 and packed into few arrays: the collector
@@ -20,11 +22,18 @@ import org.jspecify.annotations.Nullable;
 /// write := floor (8 bytes) replaced, errors, length of key, length of value (4 bytes each) key value
 /// ```
 ///
+/// A spilled value has the length -2, and its position in the file (8 bytes) and length (4 bytes) in its place.
+///
 /// *errors* is twice the number of errors kept so far, and one more if the last of them is this write's.
 ///
 /// Bytes are never written to again, whatever is taken back: slices of them are handed out.
 final class WriteLog {
     static final int NONE = -1;
+
+    /// What stands in the place of a spilled value.
+    static final int SPILLED_BYTES = 12;
+
+    private static final int SPILLED = -2;
     private static final int REPLACED = 8;
     private static final int ERRORS = 12;
     private static final int KEY_LENGTH = 16;
@@ -53,8 +62,43 @@ final class WriteLog {
     /// The errors of writes whose keys must not exist.
     private final List<DuplicateError> duplicates = new ArrayList<>(0);
 
+    private final @Nullable Supplier<SpillFile> files;
+    private @Nullable SpillFile file;
+
+    /// @param files makes the file for spilled values; null where none spill
+    WriteLog(@Nullable Supplier<SpillFile> files) {
+        this.files = files;
+    }
+
     int size() {
         return size;
+    }
+
+    boolean canSpill() {
+        return files != null;
+    }
+
+    /// Writes a value to the file. Returns what is to be added in its place, followed by [#markSpilled].
+    ByteSlice spill(ByteSlice value) {
+        if (file == null) {
+            file = Check.present(files, "this log can spill").get();
+        }
+        byte[] place = new byte[SPILLED_BYTES];
+        LONGS.set(place, 0, file.append(value));
+        INTS.set(place, Long.BYTES, value.length());
+        return ByteSlice.wrap(place);
+    }
+
+    /// The value of the last write came from [#spill].
+    void markSpilled() {
+        INTS.set(chunkOf(size - 1), offsetOf(size - 1) + VALUE_LENGTH, SPILLED);
+    }
+
+    /// Spilled values cannot be read afterwards.
+    void deleteFile() {
+        if (file != null) {
+            file.delete();
+        }
     }
 
     /// Adds a write.
@@ -117,6 +161,11 @@ final class WriteLog {
         return new ListView<>(writes.length, index -> get(writes[index]));
     }
 
+    /// As [#view], the keys alone.
+    List<ByteSlice> keys(int[] writes) {
+        return new ListView<>(writes.length, index -> key(writes[index]));
+    }
+
     ByteSlice key(int write) {
         return ByteSlice.wrap(
                 chunkOf(write), offsetOf(write) + HEADER_BYTES, header(write, KEY_LENGTH));
@@ -126,7 +175,25 @@ final class WriteLog {
     @Nullable ByteSlice value(int write) {
         int length = header(write, VALUE_LENGTH);
         int at = offsetOf(write) + HEADER_BYTES + header(write, KEY_LENGTH);
+        if (length == SPILLED) {
+            return Check.present(file, "a spilled value has a file")
+                    .read((long) LONGS.get(chunkOf(write), at), valueLength(write));
+        }
         return length == NONE ? null : ByteSlice.wrap(chunkOf(write), at, length);
+    }
+
+    /// Zero if the key is deleted.
+    int valueLength(int write) {
+        int length = header(write, VALUE_LENGTH);
+        int at = offsetOf(write) + HEADER_BYTES + header(write, KEY_LENGTH);
+        return length == SPILLED
+                ? (int) INTS.get(chunkOf(write), at + Long.BYTES)
+                : Math.max(0, length);
+    }
+
+    /// How much of its value is in memory.
+    int residentLength(int write) {
+        return header(write, VALUE_LENGTH) == SPILLED ? SPILLED_BYTES : valueLength(write);
     }
 
     Timestamp floor(int write) {

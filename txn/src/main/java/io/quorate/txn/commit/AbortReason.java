@@ -8,6 +8,9 @@ public sealed interface AbortReason {
     /// The key has a version that the statement which wrote it had not seen.
     record Conflict(ByteSlice key) implements AbortReason {}
 
+    /// The key lies in what a SERIALIZABLE transaction read, and another one wrote it.
+    record ReadChanged(ByteSlice key) implements AbortReason {}
+
     /// The key must not exist but does.
     record Exists(ByteSlice key) implements AbortReason {}
 

@@ -4,7 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -19,8 +21,11 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.commit.CommitMachine.Step;
 import io.quorate.txn.lock.KeepAlive;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +44,23 @@ final class CommitDriver {
 
     private static final int MUTATION_OVERHEAD_BYTES = 32;
 
+    /// No key further from the primary is committed with it.
+    private static final int NEAR_KEYS = 4_096;
+
+    /// Errors of a prewrite that is certain not to have run.
+    private static final Set<ErrorCode> BEFORE_SENDING =
+            Set.of(
+                    ErrorCode.DEADLOCK_DETECTED,
+                    ErrorCode.LOCK_NOT_AVAILABLE,
+                    ErrorCode.QUERY_CANCELED,
+                    ErrorCode.DISK_FULL);
+
     private final RegionCalls calls;
     private final Env env;
     private final TimestampOracle oracle;
     private final KeepAlive keepAlive;
     private final Prewriter prewriter;
+    private final Validator validator;
     private final CommitPlan plan;
     private final CommitMachine machine;
     private final Backoff backoff;
@@ -60,7 +77,14 @@ final class CommitDriver {
     /// What was committed with the primary.
     private List<ByteSlice> committed = List.of();
 
+    /// Of an async commit: the keys that are prewritten, or for which a request may yet arrive.
+    private final Set<ByteSlice> maybeLocked = ConcurrentHashMap.newKeySet();
+
+    /// The steps so far that waited for a Raft commit, one after the other.
+    private int rounds;
+
     private boolean mayHavePrewritten;
+    private boolean isOnePhase;
     private int unanswered;
 
     CommitDriver(
@@ -68,7 +92,9 @@ final class CommitDriver {
             TimestampOracle oracle,
             KeepAlive keepAlive,
             Prewriter prewriter,
+            Validator validator,
             CommitPlan plan) {
+        this.validator = validator;
         this.calls = calls;
         this.env = calls.env();
         this.oracle = oracle;
@@ -76,7 +102,12 @@ final class CommitDriver {
         this.prewriter = prewriter;
         this.plan = plan;
         this.open = batches(plan.mutations());
-        this.machine = new CommitMachine(plan.start(), plan.limit().latest(), open.size() == 1);
+        this.machine =
+                new CommitMachine(
+                        plan.start(),
+                        plan.limit().latest(),
+                        open.size() == 1 && plan.reads().isEmpty(),
+                        plan.protocol());
         this.backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
     }
 
@@ -91,6 +122,7 @@ final class CommitDriver {
                     case Step.PrewriteAtOnce() -> prewriteAtOnce();
                     case Step.Prewrite() -> prewrite();
                     case Step.DrawTimestamp() -> draw();
+                    case Step.Validate(Timestamp commit) -> validate(commit);
                     case Step.CommitPrimary(Timestamp commit) -> commitPrimary(commit);
                     case Step.EndPrimary() -> Cancellation.ignore(this::endPrimary);
                     case Step.Finish(CommitOutcome outcome) -> {
@@ -109,14 +141,25 @@ final class CommitDriver {
 
     /// After a commit: whether some keys may still have locks.
     boolean hasKeysToCommit() {
-        return mayHavePrewritten && committed.size() < plan.mutations().size();
+        return !isOnePhase && committed.size() < plan.mutations().size();
     }
 
-    /// These keys, in order.
-    List<ByteSlice> keysToCommit() {
-        List<ByteSlice> rest = new ArrayList<>(plan.keys());
-        rest.removeAll(new HashSet<>(committed));
-        return rest;
+    /// The keys that were committed with the primary.
+    Set<ByteSlice> committed() {
+        return new HashSet<>(committed);
+    }
+
+    /// After a commit: whether it took one phase, which leaves no lock.
+    boolean tookOnePhase() {
+        return isOnePhase;
+    }
+
+    CommitProtocol protocol() {
+        return machine.protocol();
+    }
+
+    int rounds() {
+        return rounds;
     }
 
     /// After an abort: whether locks of a prewrite may be left, or may yet come.
@@ -125,8 +168,12 @@ final class CommitDriver {
     }
 
     private void prewriteAtOnce() {
-        switch (prewriter.prewrite(plan.mutations(), true)) {
-            case PrewriteResult.Committed(Timestamp commit) -> machine.foundCommitted(commit);
+        rounds++;
+        switch (prewriter.prewrite(plan.mutations(), true, CommitProtocol.TWO_PHASE)) {
+            case PrewriteResult.Committed(Timestamp commit) -> {
+                isOnePhase = true;
+                machine.foundCommitted(commit);
+            }
             case PrewriteResult.Done(Timestamp minCommit) -> {
                 mayHavePrewritten = true;
                 keepAlive.watch(plan.start(), plan.primary(), plan.ageMillis());
@@ -153,7 +200,15 @@ final class CommitDriver {
         keepAlive.watch(plan.start(), plan.primary(), plan.ageMillis());
         List<Supplier<PrewriteResult>> work = new ArrayList<>();
         open.forEach(batch -> work.add(() -> prewriteBatch(batch)));
-        List<PrewriteResult> results = Fanout.all(env, "prewrite", work);
+        rounds++;
+        List<PrewriteResult> results;
+        try {
+            results = Fanout.all(env, "prewrite", work);
+        } finally {
+            if (machine.protocol() == CommitProtocol.ASYNC) {
+                machine.mayBePrewritten(maybeLocked.size() == plan.keys().size());
+            }
+        }
         Timestamp minCommit = Timestamp.ZERO;
         List<List<Mutation>> again = new ArrayList<>();
         AbortReason refusal = null;
@@ -181,7 +236,8 @@ final class CommitDriver {
             machine.prewritten(leastCommit);
         } else {
             backoff.pause();
-            open = batches(again.stream().flatMap(List::stream).toList());
+            open = new ArrayList<>();
+            again.forEach(batch -> open.addAll(batches(batch)));
         }
     }
 
@@ -190,14 +246,44 @@ final class CommitDriver {
             return new PrewriteResult.GivenUp();
         }
         List<Mutation> batch = List.copyOf(view);
-        PrewriteResult result = prewriter.prewrite(batch, false);
+        PrewriteResult result = send(batch);
         for (int i = 1; i < UNANSWERED_MAX && result instanceof PrewriteResult.Unanswered; i++) {
-            result = prewriter.prewrite(batch, false);
+            result = send(batch);
         }
         if (result instanceof PrewriteResult.Refused) {
             prewriter.giveUp();
         }
         return result;
+    }
+
+    private PrewriteResult send(List<Mutation> batch) {
+        PrewriteResult result = prewriter.prewrite(batch, false, machine.protocol());
+        if (machine.protocol() == CommitProtocol.ASYNC && mayLock(result)) {
+            batch.forEach(mutation -> maybeLocked.add(mutation.key()));
+        }
+        return result;
+    }
+
+    /// Whether a prewrite with that result left locks, or may yet do so.
+    private static boolean mayLock(PrewriteResult result) {
+        return switch (result) {
+            case PrewriteResult.Done _, PrewriteResult.Committed _, PrewriteResult.Unanswered _ ->
+                    true;
+            // A store of this node throws its failures, at any point of the request.
+            case PrewriteResult.Refused(AbortReason.Failed(QuorateException error)) ->
+                    !BEFORE_SENDING.contains(error.code());
+            case PrewriteResult.Refused _, PrewriteResult.Regroup _, PrewriteResult.GivenUp _ ->
+                    false;
+        };
+    }
+
+    private void validate(Timestamp commit) {
+        AbortReason refusal = validator.validate(commit);
+        if (refusal == null) {
+            machine.validated();
+        } else {
+            machine.refused(refusal);
+        }
     }
 
     private static AbortReason moreDefinite(@Nullable AbortReason one, AbortReason other) {
@@ -217,6 +303,7 @@ final class CommitDriver {
         if (withPrimary.isEmpty()) {
             withPrimary = batchOfPrimary();
         }
+        rounds++;
         SendResult sent =
                 calls.send(
                         plan.primary(),
@@ -303,7 +390,13 @@ final class CommitDriver {
     }
 
     private List<ByteSlice> batchOfPrimary() {
-        for (List<ByteSlice> batch : calls.batches(plan.keys())) {
+        int place = Collections.binarySearch(plan.keys(), plan.primary());
+        List<ByteSlice> near =
+                plan.keys()
+                        .subList(
+                                Math.max(0, place - NEAR_KEYS),
+                                Math.min(plan.keys().size(), place + NEAR_KEYS));
+        for (List<ByteSlice> batch : calls.batches(near)) {
             if (batch.contains(plan.primary())) {
                 List<ByteSlice> keys = new ArrayList<>(batch);
                 keys.remove(plan.primary());

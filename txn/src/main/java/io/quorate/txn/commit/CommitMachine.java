@@ -1,33 +1,37 @@
 package io.quorate.txn.commit;
 
 import io.quorate.common.check.Check;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// Two-phase commit as the coordinator sees it, from the first prewrite to an outcome, without threads,
+/// A commit as the coordinator sees it, from the first prewrite to an outcome, without threads,
 /// network or clock: [#next()] says what to do, and whoever did it tells what came of it.
 ///
 /// ```
-///  PREWRITING_AT_ONCE ── done ──────────────────────────────────────────────┐
-///        │ regroup, or not possible                                          │
-///  PREWRITING ── all done ──> DRAWING ──> COMMITTING ── done ──────────────> DONE
-///        │ refused                │ too late    │ no answer                  ^
-///        └────────────────────────┴─────────┐   v                            │
-///                                           └─> ENDING ── primary's answer ──┘
+///  PREWRITING_AT_ONCE ── done ───────────────────────────────────────────────────┐
+///        │ regroup           ┌─ async ───────────────────────────────────────────┤
+///  PREWRITING ── all done ───┴─> DRAWING ─> (VALIDATING) ─> COMMITTING ── done ─> DONE
+///        │ refused                  │ ^─────────── pushed ──────┤ no answer      ^
+///        └──────────────────────────┴───────────────────────> ENDING ── primary's answer
 /// ```
 ///
 /// Rules:
 /// - The primary's commit is sent only after every mutation was prewritten, at a timestamp drawn after
 ///   that, not before any `minCommit` it was told of, and not after `maxCommit`.
-/// - From the moment a one-phase prewrite or the primary's commit was sent and not answered, the
-///   transaction may be committed. Then *aborted* is reported only on the word of the primary: its
+/// - Reads are validated at the very timestamp of that commit, so again after each push.
+/// - From the moment a one-phase prewrite or the primary's commit was sent and not answered, or every key of an
+///   async commit may be prewritten, the transaction may be committed. Then *aborted* is reported only on the word of the primary: its
 ///   rollback record, or the certainty that there is neither lock nor commit.
 /// - A definite answer wins over a missing one, whichever came first.
 public final class CommitMachine {
+    private static final int VALIDATIONS_MAX = 3;
+
     private enum Phase {
         PREWRITING_AT_ONCE,
         PREWRITING,
         DRAWING,
+        VALIDATING,
         COMMITTING,
         ENDING,
         DONE
@@ -36,6 +40,8 @@ public final class CommitMachine {
     private final Timestamp start;
     private Timestamp maxCommit;
     private Phase phase;
+    private CommitProtocol protocol;
+    private int validations;
     private Timestamp minCommit;
     private @Nullable Timestamp commit;
 
@@ -48,7 +54,13 @@ public final class CommitMachine {
     private @Nullable CommitOutcome outcome;
 
     /// @param onePhase whether all mutations lie in one region and may be committed at once
-    public CommitMachine(Timestamp start, Timestamp maxCommit, boolean onePhase) {
+    /// @param protocol for the case that they are not
+    public CommitMachine(
+            Timestamp start, Timestamp maxCommit, boolean onePhase, CommitProtocol protocol) {
+        Check.that(
+                !onePhase || protocol != CommitProtocol.VALIDATED,
+                "reads are validated between the phases");
+        this.protocol = protocol;
         this.start = start;
         this.maxCommit = maxCommit;
         this.minCommit = new Timestamp(start.value() + 1);
@@ -65,6 +77,8 @@ public final class CommitMachine {
 
         record DrawTimestamp() implements Step {}
 
+        record Validate(Timestamp commit) implements Step {}
+
         record CommitPrimary(Timestamp commit) implements Step {}
 
         /// Ask the primary for the outcome by ending the transaction there: as its owner we need not
@@ -79,6 +93,8 @@ public final class CommitMachine {
             case PREWRITING_AT_ONCE -> new Step.PrewriteAtOnce();
             case PREWRITING -> new Step.Prewrite();
             case DRAWING -> new Step.DrawTimestamp();
+            case VALIDATING ->
+                    new Step.Validate(Check.present(commit, "reads are validated at a timestamp"));
             case COMMITTING ->
                     new Step.CommitPrimary(
                             Check.present(commit, "a commit is sent with its timestamp"));
@@ -88,12 +104,21 @@ public final class CommitMachine {
         };
     }
 
+    /// For the locks that [Step.Prewrite] writes.
+    public CommitProtocol protocol() {
+        return protocol;
+    }
+
     // What came of prewriting.
 
     /// Everything is prewritten; `leastCommit` is the latest minimum any region gave.
     public void prewritten(Timestamp leastCommit) {
         Check.that(isPrewriting(), "prewriting ends once");
         minCommit = Timestamp.max(minCommit, leastCommit);
+        if (phase == Phase.PREWRITING && protocol == CommitProtocol.ASYNC) {
+            finish(new CommitOutcome.Committed(minCommit));
+            return;
+        }
         // The keys bear locks, so an earlier one-phase request that comes late finds them and only
         // answers the same.
         mayBeCommitted = false;
@@ -111,6 +136,17 @@ public final class CommitMachine {
     public void cannotPrewriteAtOnce() {
         Check.that(phase == Phase.PREWRITING_AT_ONCE, "falls back from one phase only");
         phase = Phase.PREWRITING;
+        if (mayBeCommitted) {
+            protocol = CommitProtocol.TWO_PHASE;
+        }
+    }
+
+    /// Whether each key of an async commit is prewritten, or has a request that was not answered.
+    public void mayBePrewritten(boolean everyKey) {
+        Check.that(
+                phase == Phase.PREWRITING && protocol == CommitProtocol.ASYNC,
+                "only async prewrites commit");
+        mayBeCommitted = everyKey;
     }
 
     /// A one-phase request was sent and not answered.
@@ -151,8 +187,15 @@ public final class CommitMachine {
             refused(new AbortReason.SchemaChanged());
         } else {
             commit = timestamp;
-            phase = Phase.COMMITTING;
+            phase = protocol == CommitProtocol.VALIDATED ? Phase.VALIDATING : Phase.COMMITTING;
         }
+    }
+
+    /// Nothing that was read changed up to the drawn timestamp.
+    public void validated() {
+        Check.that(phase == Phase.VALIDATING, "reads are validated after a timestamp is drawn");
+        validations++;
+        phase = Phase.COMMITTING;
     }
 
     public void primaryCommitted() {
@@ -170,6 +213,9 @@ public final class CommitMachine {
         // An unanswered commit at the earlier timestamp is refused as well when it arrives.
         mayBeCommitted = false;
         phase = Phase.DRAWING;
+        if (validations == VALIDATIONS_MAX) {
+            refused(new AbortReason.RolledBack("readers kept moving its commit timestamp"));
+        }
     }
 
     /// There is neither lock nor commit on the primary: somebody ended the transaction.

@@ -3,9 +3,10 @@ package io.quorate.txn.commit;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.call.ListView;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -13,7 +14,10 @@ import java.util.function.LongSupplier;
 ///
 /// @param primary the key that decides; one of the mutated ones
 /// @param mutations in ascending order of their keys
-/// @param forUpdate the latest for-update timestamp of its locks; the start where it has none
+/// @param keys those of the mutations; they outlast the transaction's buffer
+/// @param reads the spans to validate, in order
+/// @param snapshot at which they were read
+/// @param forUpdate the commit lies after this; not before the for-update timestamp of any lock
 /// @param locked whether it holds pessimistic locks
 /// @param limit the end of the schema lease
 /// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
@@ -22,16 +26,23 @@ public record CommitPlan(
         Timestamp start,
         ByteSlice primary,
         List<Mutation> mutations,
+        List<ByteSlice> keys,
+        List<KeyRange> reads,
+        Timestamp snapshot,
         Timestamp forUpdate,
         boolean locked,
         CommitLimit limit,
         long lockTimeoutMillis,
         LongSupplier ageMillis) {
+    /// The primary of an async commit lists the other keys.
+    private static final int ASYNC_KEYS_MAX = 256;
+
+    private static final int ASYNC_KEY_BYTES_MAX = 4 << 10;
+
     public CommitPlan {
         boolean primaryMutated = false;
         ByteSlice last = null;
-        for (Mutation mutation : mutations) {
-            ByteSlice key = mutation.key();
+        for (ByteSlice key : keys) {
             primaryMutated |= key.equals(primary);
             Check.that(
                     last == null || last.compareTo(key) < 0, "each key is mutated once, in order");
@@ -41,7 +52,14 @@ public record CommitPlan(
         Check.that(primaryMutated, "the primary is one of the mutated keys");
     }
 
-    List<ByteSlice> keys() {
-        return new ListView<>(mutations.size(), i -> mutations.get(i).key());
+    /// How it commits unless it can in one phase.
+    CommitProtocol protocol() {
+        if (!reads.isEmpty()) {
+            return CommitProtocol.VALIDATED;
+        }
+        return keys.size() <= ASYNC_KEYS_MAX
+                        && keys.stream().mapToLong(ByteSlice::length).sum() <= ASYNC_KEY_BYTES_MAX
+                ? CommitProtocol.ASYNC
+                : CommitProtocol.TWO_PHASE;
     }
 }

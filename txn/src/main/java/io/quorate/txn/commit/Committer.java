@@ -7,9 +7,12 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.lock.DetectorNode;
@@ -17,7 +20,10 @@ import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +33,9 @@ public final class Committer {
 
     /// Clean-up is tried for that long; what is left then is settled by whoever meets it.
     private static final long CLEAN_UP_NANOS = 30_000_000_000L;
+
+    /// Each so many keys get that time.
+    private static final int CLEAN_UP_KEYS = 65_536;
 
     private static final long RELEASE_WAIT_NANOS = 250_000_000L;
 
@@ -38,6 +47,9 @@ public final class Committer {
     private final KeepAlive keepAlive;
     private final LongAdder committed;
     private final LongAdder committedAtOnce;
+    private final LongAdder committedAsync;
+    private final LongAdder committedValidated;
+    private final LongAdder rounds;
     private final LongAdder aborted;
     private final LongAdder unknown;
 
@@ -55,6 +67,9 @@ public final class Committer {
         this.keepAlive = keepAlive;
         this.committed = env.metrics().counter("quorate_txn_committed_total");
         this.committedAtOnce = env.metrics().counter("quorate_txn_committed_at_once_total");
+        this.committedAsync = env.metrics().counter("quorate_txn_committed_async_total");
+        this.committedValidated = env.metrics().counter("quorate_txn_committed_validated_total");
+        this.rounds = env.metrics().counter("quorate_txn_commit_rounds_total");
         this.aborted = env.metrics().counter("quorate_txn_aborted_total");
         this.unknown = env.metrics().counter("quorate_txn_unknown_total");
     }
@@ -62,20 +77,24 @@ public final class Committer {
     /// Commits. Blocks until the outcome is known, or cannot be found out. Throws only before anything was sent.
     public CommitOutcome commit(CommitPlan plan) {
         Prewriter prewriter = new Prewriter(calls, resolver, detector, plan);
-        CommitDriver driver = new CommitDriver(calls, oracle, keepAlive, prewriter, plan);
+        CommitDriver driver =
+                new CommitDriver(
+                        calls,
+                        oracle,
+                        keepAlive,
+                        prewriter,
+                        new Validator(calls, resolver, plan),
+                        plan);
         CommitOutcome outcome = drive(driver);
         keepAlive.forget(plan.start());
         switch (outcome) {
             case CommitOutcome.Committed(Timestamp commit) -> {
-                committed.increment();
-                if (!driver.hasKeysToCommit()) {
-                    committedAtOnce.increment();
-                } else {
-                    inBackground(
-                            "commit-rest",
-                            () -> commitRest(plan.start(), commit, driver.keysToCommit()));
+                count(driver);
+                if (driver.hasKeysToCommit()) {
+                    commitRest(plan, driver, commit);
                 }
             }
+
             case CommitOutcome.Aborted _ -> {
                 aborted.increment();
                 if (driver.mayHavePrewritten()) {
@@ -94,6 +113,18 @@ public final class Committer {
             }
         }
         return outcome;
+    }
+
+    private void count(CommitDriver driver) {
+        committed.increment();
+        rounds.add(driver.rounds());
+        if (driver.tookOnePhase()) {
+            committedAtOnce.increment();
+        } else if (driver.protocol() == CommitProtocol.ASYNC) {
+            committedAsync.increment();
+        } else if (driver.protocol() == CommitProtocol.VALIDATED) {
+            committedValidated.increment();
+        }
     }
 
     /// A bug in the middle of the protocol must not be reported as a rollback: the transaction may be committed.
@@ -119,9 +150,9 @@ public final class Committer {
         inBackground(
                         "give-back-locks",
                         () ->
-                                calls.deliver(
+                                deliver(
                                         keys,
-                                        CLEAN_UP_NANOS,
+                                        Set.of(),
                                         (header, batch) ->
                                                 new RegionRequest.PessimisticRollback(
                                                         header, batch, start, forUpdate)))
@@ -133,18 +164,16 @@ public final class Committer {
         inBackground(
                 "roll-back",
                 () -> {
-                    List<ByteSlice> others = new ArrayList<>(keys);
-                    others.remove(primary);
                     Delivery decided =
                             calls.deliver(
                                     List.of(primary),
                                     CLEAN_UP_NANOS,
                                     (header, batch) ->
                                             new RegionRequest.Rollback(header, batch, start, true));
-                    if (decided instanceof Delivery.Done && !others.isEmpty()) {
-                        return calls.deliver(
-                                others,
-                                CLEAN_UP_NANOS,
+                    if (decided instanceof Delivery.Done) {
+                        return deliver(
+                                keys,
+                                Set.of(primary),
                                 (header, batch) ->
                                         new RegionRequest.Rollback(header, batch, start, false));
                     }
@@ -152,11 +181,45 @@ public final class Committer {
                 });
     }
 
-    private Delivery commitRest(Timestamp start, Timestamp commit, List<ByteSlice> keys) {
-        return calls.deliver(
-                keys,
-                CLEAN_UP_NANOS,
-                (header, batch) -> new RegionRequest.Commit(header, batch, start, commit));
+    private void commitRest(CommitPlan plan, CommitDriver driver, Timestamp commit) {
+        BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request =
+                (header, batch) -> new RegionRequest.Commit(header, batch, plan.start(), commit);
+        if (driver.protocol() != CommitProtocol.ASYNC) {
+            inBackground("commit-rest", () -> deliver(plan.keys(), driver.committed(), request));
+            return;
+        }
+        // No key is committed yet, and others may be waiting at each: all regions at once.
+        resolver.committed(plan.start(), commit);
+        inBackground(
+                "commit-rest",
+                () -> {
+                    List<Supplier<Delivery>> work = new ArrayList<>();
+                    calls.batches(plan.keys())
+                            .forEach(batch ->
+                                    work.add(() -> calls.deliver(batch, CLEAN_UP_NANOS, request)));
+                    return Fanout.all(env, "commit-rest", work).stream()
+                            .filter(each -> !(each instanceof Delivery.Done))
+                            .findFirst()
+                            .orElse(new Delivery.Done());
+                });
+    }
+
+    /// Sends a request for all keys but those that are done; stops at the first failure.
+    private Delivery deliver(
+            List<ByteSlice> keys,
+            Set<ByteSlice> done,
+            BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
+        Delivery delivery = new Delivery.Done();
+        for (int from = 0;
+                from < keys.size() && delivery instanceof Delivery.Done;
+                from += CLEAN_UP_KEYS) {
+            List<ByteSlice> some =
+                    new ArrayList<>(
+                            keys.subList(from, Math.min(keys.size(), from + CLEAN_UP_KEYS)));
+            some.removeIf(done::contains);
+            delivery = calls.deliver(some, CLEAN_UP_NANOS, request);
+        }
+        return delivery;
     }
 
     private interface CleanUp {

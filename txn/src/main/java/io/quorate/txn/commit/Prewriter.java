@@ -3,6 +3,7 @@ package io.quorate.txn.commit;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.Mutation;
@@ -10,6 +11,7 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.DetectorNode;
@@ -50,12 +52,12 @@ final class Prewriter {
     }
 
     /// Prewrites, as long as it takes to get past others' locks.
-    PrewriteResult prewrite(List<Mutation> mutations, boolean onePhase) {
+    PrewriteResult prewrite(List<Mutation> mutations, boolean onePhase, CommitProtocol protocol) {
         Backoff backoff = new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         try (LockWait wait =
                 new LockWait(calls.env(), detector, plan.start(), plan.lockTimeoutMillis())) {
             while (!givenUp) {
-                PrewriteResult result = tryOnce(mutations, onePhase, wait, backoff);
+                PrewriteResult result = tryOnce(mutations, onePhase, protocol, wait, backoff);
                 if (result != null) {
                     return result;
                 }
@@ -68,7 +70,19 @@ final class Prewriter {
 
     /// Null where it has to be tried again.
     private @Nullable PrewriteResult tryOnce(
-            List<Mutation> mutations, boolean onePhase, LockWait wait, Backoff backoff) {
+            List<Mutation> mutations,
+            boolean onePhase,
+            CommitProtocol protocol,
+            LockWait wait,
+            Backoff backoff) {
+        boolean listsSecondaries =
+                protocol == CommitProtocol.ASYNC
+                        && mutations.stream().anyMatch(each -> each.key().equals(plan.primary()));
+        List<ByteSlice> secondaries =
+                listsSecondaries
+                        ? plan.keys().stream().filter(key -> !key.equals(plan.primary())).toList()
+                        : List.of();
+        Timestamp maxCommit = plan.limit().latest();
         SendResult sent =
                 calls.send(
                         mutations.getFirst().key(),
@@ -82,7 +96,9 @@ final class Prewriter {
                                         plan.forUpdate(),
                                         plan.ageMillis().getAsLong() + KeepAlive.FIRST_TTL_MILLIS,
                                         onePhase,
-                                        plan.limit().latest()));
+                                        maxCommit,
+                                        protocol,
+                                        secondaries));
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
                     judge(
@@ -123,8 +139,8 @@ final class Prewriter {
             case KeyError.TooOld _ ->
                     new PrewriteResult.Refused(new AbortReason.RolledBack("it is too old"));
             case KeyError.Committed(var commit) -> new PrewriteResult.Committed(commit);
-            case KeyError.CommitTooLate _ ->
-                    plan.limit().extend()
+            case KeyError.CommitTooLate(Timestamp refused) ->
+                    plan.limit().extend().isAfter(refused)
                             ? null
                             : new PrewriteResult.Refused(new AbortReason.SchemaChanged());
             case KeyError.CommitTooEarly error -> throw impossible(error);

@@ -1,4 +1,4 @@
-/// Deciding an outcome: two-phase commit as logic, and the driver that carries it out.
+/// Deciding an outcome: one-phase, async and two-phase commit as logic, and the driver that carries it out.
 @NullMarked
 package io.quorate.txn.commit;
 

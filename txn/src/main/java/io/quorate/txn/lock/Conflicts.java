@@ -18,6 +18,19 @@ public final class Conflicts {
                 .withHint("Run the transaction again.");
     }
 
+    /// Something that a SERIALIZABLE transaction read was changed before its commit. `rerun` as above.
+    public static QuorateException readChanged(ByteSlice key, boolean rerun) {
+        return new QuorateException(
+                        rerun ? ErrorCode.NEWER_ROW : ErrorCode.SERIALIZATION_FAILURE,
+                        "could not serialize access: another transaction changed what this one read")
+                .withDetail("Key " + key + " was written since the snapshot.")
+                .withHint("Run the transaction again.");
+    }
+
+    public static QuorateException lostLock() {
+        return rolledBack("a row lock was lost and another transaction took it", false);
+    }
+
     /// The transaction was ended: its locks' time ran out, a region was out of reach, or it stood in a
     /// deadlock. `rerun` as above.
     public static QuorateException rolledBack(String why, boolean rerun) {

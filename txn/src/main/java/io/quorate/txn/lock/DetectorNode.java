@@ -41,10 +41,6 @@ public final class DetectorNode implements WaitGraph {
         env.metrics().gauge("quorate_txn_waiters", this::waiters);
     }
 
-    List<Timestamp> waits(Timestamp waiter, Timestamp holder, long ttlMillis) {
-        return waits(waiter, List.of(holder), ttlMillis);
-    }
-
     /// Reports that a transaction waits for the holders of a row lock, for `ttlMillis` unless repeated. If it has to
     /// give up, returns the transactions of the cycle, beginning with its own; otherwise nothing.
     List<Timestamp> waits(Timestamp transaction, List<Timestamp> holders, long ttlMillis) {

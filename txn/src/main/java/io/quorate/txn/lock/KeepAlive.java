@@ -136,7 +136,9 @@ public final class KeepAlive {
         switch (sent) {
             case SendResult.Answered(Answer answer) -> {
                 if (answer.error() instanceof KeyError.LockNotFound) {
-                    forget(transaction.start());
+                    // Its prewrite may be on the way, or the transaction may have another primary
+                    // by now.
+                    beatSoon(transaction.start());
                 }
             }
             case SendResult.Regroup() -> beatSoon(transaction.start());

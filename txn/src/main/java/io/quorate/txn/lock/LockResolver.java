@@ -4,7 +4,9 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -16,6 +18,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.TxnStatus;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.lock.DecidedCache.Decision;
@@ -37,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /// A resolver may push a transaction past a read, expire it by the oracle's time, or carry out what its
 /// primary says. It never guesses.
 public final class LockResolver {
+    /// How long others wait for a transaction that validates its reads before they push it or give up.
+    public static final long VALIDATION_GRACE_NANOS = 50_000_000L;
+
     private static final Logger log = LoggerFactory.getLogger(LockResolver.class);
     private static final long TIMEOUT_NANOS = RegionCalls.TIMEOUT_NANOS;
 
@@ -48,6 +54,7 @@ public final class LockResolver {
 
     private final RegionCalls calls;
     private final TimestampOracle oracle;
+    private final AsyncRecovery recovery;
     private final DecidedCache decided = new DecidedCache();
     private final LongAdder settledCounter;
     private final ReentrantLock lock = new ReentrantLock();
@@ -62,7 +69,33 @@ public final class LockResolver {
     public LockResolver(RegionCalls calls, TimestampOracle oracle) {
         this.calls = calls;
         this.oracle = oracle;
+        this.recovery = new AsyncRecovery(calls);
         this.settledCounter = calls.env().metrics().counter("quorate_txn_settled_locks_total");
+    }
+
+    /// Tells of an async commit of this node, whose locks are still there: nobody here need ask about them.
+    public void committed(Timestamp start, Timestamp commit) {
+        decided.put(start, new Decision.Committed(commit));
+    }
+
+    /// Whether the lock's transaction validates its reads and is not known to have ended.
+    public boolean isValidating(LockInfo met) {
+        return met.protocol() == CommitProtocol.VALIDATED && decided.get(met.start()) == null;
+    }
+
+    /// What became of a transaction; decides it where that is possible. Throws if that cannot be learned.
+    public TransactionManager.Outcome outcome(ByteSlice primary, Timestamp start) {
+        return switch (askPrimary(
+                new Question(primary, start, Timestamp.ZERO, oracle.next(), true, false))) {
+            case Asked.Decided(Decision.Committed _) -> TransactionManager.Outcome.COMMITTED;
+            case Asked.Decided _, Asked.PessimisticLockGone() -> TransactionManager.Outcome.ABORTED;
+            case Asked.Live _ -> TransactionManager.Outcome.IN_PROGRESS;
+            case Asked.Forgotten() ->
+                    throw new QuorateException(
+                            ErrorCode.SNAPSHOT_TOO_OLD,
+                            "the status of that transaction is no longer available");
+            case Asked.Unreachable(String why) -> throw RegionCalls.unavailable(primary, why);
+        };
     }
 
     /// For a reader: makes sure that the lock's transaction changes nothing that it sees, or carries out
@@ -108,18 +141,14 @@ public final class LockResolver {
 
     // Asking the primary.
 
-    private sealed interface Asked {
-        record Decided(Decision decision) implements Asked {}
-
-        record Live(Timestamp minCommit) implements Asked {}
-
-        record PessimisticLockGone() implements Asked {}
-
-        /// It is so long ago that the lock, too, is gone by now.
-        record Forgotten() implements Asked {}
-
-        record Unreachable(String why) implements Asked {}
-    }
+    /// As in [RegionRequest.CheckTxnStatus].
+    private record Question(
+            ByteSlice primary,
+            Timestamp start,
+            Timestamp caller,
+            Timestamp now,
+            boolean rollbackIfMissing,
+            boolean isPessimistic) {}
 
     private Asked ask(LockInfo met, Timestamp caller) {
         Promise<Boolean> mine = new Promise<>();
@@ -167,57 +196,39 @@ public final class LockResolver {
         // lock's
         // own time ran out does that mean that the coordinator is dead.
         boolean expired = now.millis() >= met.start().millis() + met.ttlMillis();
+        Asked asked =
+                askPrimary(
+                        new Question(
+                                met.primary(), met.start(), caller, now, expired, pessimistic));
+        if (asked instanceof Asked.Decided(Decision decision)) {
+            // A pessimistic lock may be left of a statement that was given up, after which its
+            // transaction chose another
+            // primary. That the one it names was rolled back says nothing of the transaction, then.
+            if (pessimistic && decision instanceof Decision.RolledBack) {
+                return new Asked.PessimisticLockGone();
+            }
+            decided.put(met.start(), decision);
+        }
+        return asked;
+    }
+
+    private Asked askPrimary(Question question) {
         SendResult sent =
                 calls.send(
-                        met.primary(),
+                        question.primary(),
                         TIMEOUT_NANOS,
                         header ->
                                 new RegionRequest.CheckTxnStatus(
                                         header,
-                                        met.primary(),
-                                        met.start(),
-                                        caller,
-                                        now,
-                                        expired,
-                                        pessimistic));
-        return switch (sent) {
-            case SendResult.Answered(Answer answer) ->
-                    answer.error() instanceof KeyError.TooOld
-                            ? new Asked.Forgotten()
-                            : judge(met, statusOf(answer), caller);
-            case SendResult.Regroup() -> new Asked.Unreachable("the region was split");
-            case SendResult.Unavailable(String why) -> new Asked.Unreachable(why);
-            case SendResult.Unknown(String why) -> new Asked.Unreachable(why);
-        };
-    }
-
-    private static TxnStatus statusOf(Answer answer) {
-        RegionReply.Status status = RegionCalls.as(RegionReply.Status.class, answer);
-        return Check.present(status.status(), "a question for a fate is always answered");
-    }
-
-    /// A transaction whose primary is not prewritten yet draws its commit timestamp after that, so after
-    /// this answer and after the caller's. A reader that waited for it instead might wait for someone
-    /// who waits for the reader's own locks, and no detector would know.
-    ///
-    /// A pessimistic lock may be left of a statement that was given up, after which its transaction chose another
-    /// primary. That the one it names was rolled back says nothing of the transaction, then.
-    private Asked judge(LockInfo met, TxnStatus status, Timestamp caller) {
-        return switch (status) {
-            case TxnStatus.Live(_, Timestamp minCommit) -> new Asked.Live(minCommit);
-            case TxnStatus.Committed(Timestamp commit) ->
-                    decide(met, new Decision.Committed(commit));
-            case TxnStatus.RolledBack() when met.kind() == LockKind.PESSIMISTIC ->
-                    new Asked.PessimisticLockGone();
-            case TxnStatus.RolledBack() -> decide(met, new Decision.RolledBack());
-            case TxnStatus.PessimisticLockGone() -> new Asked.PessimisticLockGone();
-            case TxnStatus.Missing() -> new Asked.Live(new Timestamp(caller.value() + 1));
-        };
-    }
-
-    private Asked decide(LockInfo met, Decision decision) {
-        decided.put(met.start(), decision);
-        return new Asked.Decided(decision);
+                                        question.primary(),
+                                        question.start(),
+                                        question.caller(),
+                                        question.now(),
+                                        question.rollbackIfMissing(),
+                                        question.isPessimistic()));
+        return sent instanceof SendResult.Answered(RegionReply.Status(_, TxnStatus.Async async))
+                ? recovery.decide(async, question.caller(), question.now())
+                : Asked.of(sent, question.caller());
     }
 
     // Carrying out what the primary said.

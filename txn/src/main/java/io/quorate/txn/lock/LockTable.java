@@ -2,28 +2,26 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.buffer.KeyNumbers;
+import io.quorate.txn.buffer.LockLog;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The pessimistic locks of one transaction. Locks are only ever added: they stay until its end.
+/// The pessimistic locks of one transaction.
 public final class LockTable {
-    private static final long NOT_HELD = -1;
+    private final LockLog held = new LockLog();
 
-    /// The for-update timestamps of held locks.
-    private final KeyNumbers held = new KeyNumbers();
-
-    /// Keys whose locking was asked for without an answer.
+    /// Keys that may have a stronger lock than `held` says: a request went unanswered, or a release is due.
     private final SortedSet<ByteSlice> perhaps = new TreeSet<>();
 
     private Timestamp latestForUpdate = Timestamp.ZERO;
     private @Nullable ByteSlice primary;
 
-    /// The key whose lock stands for the transaction: the first one that was locked. Null before.
+    /// The key whose lock stands for the transaction: the first one that was locked. Null while there is none.
     public @Nullable ByteSlice primary() {
         return primary;
     }
@@ -32,14 +30,12 @@ public final class LockTable {
         return held.isEmpty();
     }
 
-    /// The for-update timestamp that the key was locked at; null if this transaction has no lock on
-    /// it.
-    public @Nullable Timestamp forUpdate(ByteSlice key) {
-        long at = held.get(key, NOT_HELD);
-        return at == NOT_HELD ? null : new Timestamp(at);
+    /// Null if this transaction has no lock on the key.
+    public @Nullable HeldLock get(ByteSlice key) {
+        return held.get(key);
     }
 
-    /// The latest at which a key was locked; zero where none is.
+    /// The latest at which a key was ever locked; zero where none was.
     public Timestamp latestForUpdate() {
         return latestForUpdate;
     }
@@ -49,7 +45,7 @@ public final class LockTable {
         return held.keys();
     }
 
-    /// The keys whose locking was asked for without an answer, in their order.
+    /// The keys that may have a lock, or a stronger one, that is not held; in their order.
     public List<ByteSlice> perhaps() {
         return List.copyOf(perhaps);
     }
@@ -58,18 +54,38 @@ public final class LockTable {
         return held.hasKeysIn(range) || perhaps.stream().anyMatch(range::contains);
     }
 
-    void add(List<ByteSlice> keys, ByteSlice withPrimary, Timestamp forUpdate) {
+    public int mark() {
+        return held.mark();
+    }
+
+    /// Forgets the locks and upgrades since a mark, and returns their keys, which are now among [#perhaps]. The primary
+    /// goes last, so no remaining lock names a released one.
+    public SortedSet<ByteSlice> rollbackTo(int mark) {
+        SortedSet<ByteSlice> keys = held.rollbackTo(mark);
+        perhaps.addAll(keys);
+        if (held.isEmpty()) {
+            primary = null;
+        }
+        return keys;
+    }
+
+    void add(List<ByteSlice> keys, ByteSlice withPrimary, HeldLock lock) {
         Check.that(
                 primary == null || primary.equals(withPrimary),
-                "the primary of a transaction never changes");
+                "the primary stays while any lock names it");
         primary = withPrimary;
         for (ByteSlice key : keys) {
-            if (held.get(key, NOT_HELD) < forUpdate.value()) {
-                held.put(key, forUpdate.value());
+            HeldLock before = held.get(key);
+            if (before == null) {
+                held.put(key, lock);
+            } else if (!before.mode().covers(lock.mode())) {
+                held.put(
+                        key,
+                        new HeldLock(lock.mode(), Timestamp.max(before.since(), lock.since())));
             }
         }
-        latestForUpdate = Timestamp.max(latestForUpdate, forUpdate);
-        Check.that(held.get(withPrimary, NOT_HELD) != NOT_HELD, "the primary is locked first");
+        latestForUpdate = Timestamp.max(latestForUpdate, lock.since());
+        Check.that(held.get(withPrimary) != null, "the primary is locked first");
     }
 
     void clearPerhaps() {

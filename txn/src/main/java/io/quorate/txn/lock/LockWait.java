@@ -60,7 +60,7 @@ public final class LockWait implements AutoCloseable {
             throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
         }
         registered = true;
-        List<Timestamp> circle = detector.waits(waiter, lock.start(), EDGE_MILLIS);
+        List<Timestamp> circle = detector.waits(waiter, lock.holders(), EDGE_MILLIS);
         if (!circle.isEmpty()) {
             registered = false;
             throw deadlock(circle);

@@ -3,12 +3,14 @@ package io.quorate.txn.lock;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -18,7 +20,9 @@ import io.quorate.txn.call.RegionCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -48,7 +52,7 @@ public final class PessimisticLocker {
         this.detector = detector;
     }
 
-    /// Locks keys, given in ascending order, that this transaction has no locks on. Returns a row for
+    /// Locks keys, given in ascending order. Returns a row for
     /// each. What was locked before an error is thrown is in the table; a key without a value of which
     /// the newest was asked for is not locked.
     public SortedMap<ByteSlice, LockedRow> lock(
@@ -67,23 +71,34 @@ public final class PessimisticLocker {
         }
     }
 
-    /// Gives back what statements that were given up may have locked without hearing of it: the transaction goes on,
-    /// and does not know that it is in anybody's way. Where no region answers soon, that is left to its end.
-    public void giveBackUnheard(LockTable table, Timestamp start) {
-        List<ByteSlice> keys =
-                table.perhaps().stream().filter(key -> table.forUpdate(key) == null).toList();
+    /// Gives back, or weakens to what is held, the locks that the transaction may have without holding them: it goes on,
+    /// and does not know that it is in anybody's way. False if no region answers soon; they are then left to its end.
+    public boolean giveBackUnheld(LockTable table, Timestamp start) {
+        List<ByteSlice> removed = new ArrayList<>();
+        Map<RowLock, List<ByteSlice>> weakened = new EnumMap<>(RowLock.class);
+        for (ByteSlice key : table.perhaps()) {
+            HeldLock held = table.get(key);
+            (held == null ? removed : weakened.computeIfAbsent(held.mode(), _ -> new ArrayList<>()))
+                    .add(key);
+        }
         Cancellation.ignore(() -> {
-            RegionCalls.Delivery delivery =
-                    calls.deliver(
-                            keys,
-                            GIVE_BACK_NANOS,
-                            (header, batch) ->
-                                    new RegionRequest.PessimisticRollback(
-                                            header, batch, start, Timestamp.MAX));
-            if (delivery instanceof RegionCalls.Delivery.Done) {
+            if (giveBack(removed, start, null)
+                    && weakened.entrySet().stream()
+                            .allMatch(each -> giveBack(each.getValue(), start, each.getKey()))) {
                 table.clearPerhaps();
             }
         });
+        return table.perhaps().isEmpty();
+    }
+
+    private boolean giveBack(List<ByteSlice> keys, Timestamp start, @Nullable RowLock keep) {
+        return calls.deliver(
+                        keys,
+                        GIVE_BACK_NANOS,
+                        (header, batch) ->
+                                new RegionRequest.PessimisticRollback(
+                                        header, batch, start, Timestamp.MAX, keep))
+                instanceof RegionCalls.Delivery.Done;
     }
 
     /// Keys of one region, to be locked with one request that waits up to `waitMillis`.
@@ -157,7 +172,9 @@ public final class PessimisticLocker {
                                     part.waitMillis(),
                                     request.duplicate() != null,
                                     request.newest(),
-                                    true));
+                                    true,
+                                    request.mode(),
+                                    request.upgraded()));
         }
 
         private void note(Part part, SendResult result) {
@@ -175,7 +192,7 @@ public final class PessimisticLocker {
                         table.add(
                                 part.keys().subList(0, count),
                                 primaryFor(part),
-                                locked.forUpdate());
+                                new HeldLock(request.mode(), locked.forUpdate()));
                     }
                     for (int i = 0; i < count; i++) {
                         rows.put(part.keys().get(i), new LockedRow(false, locked.values().get(i)));
@@ -230,7 +247,7 @@ public final class PessimisticLocker {
                 case KeyError.RolledBack _ ->
                         throw Conflicts.rolledBack("it was silent for too long", false);
                 case KeyError.TooOld _ -> throw Conflicts.rolledBack("it is too old", false);
-                case KeyError.PessimisticLockNotFound _ -> throw impossible(error);
+                case KeyError.PessimisticLockNotFound _ -> throw Conflicts.lostLock();
                 case KeyError.Committed _ -> throw impossible(error);
                 case KeyError.CommitTooEarly _ -> throw impossible(error);
                 case KeyError.CommitTooLate _ -> throw impossible(error);

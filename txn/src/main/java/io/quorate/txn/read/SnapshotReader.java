@@ -69,6 +69,7 @@ public final class SnapshotReader {
     private final Supplier<Timestamp> snapshot;
     private final LongAdder keysRead;
     private final BooleanSupplier nearby;
+    private final @Nullable ReadSet reads;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Replaced under `lock`: parts of one read run side by side.
@@ -76,12 +77,15 @@ public final class SnapshotReader {
 
     /// @param snapshot the timestamp to read at; always the same one, but where a fault is being shown
     /// @param nearby whether to read this node's replicas rather than the leaders
+    /// @param reads records what is read, before it is returned; null if nothing is validated
     public SnapshotReader(
             RegionCalls calls,
             LockResolver resolver,
             Supplier<Timestamp> snapshot,
             LongAdder keysRead,
-            BooleanSupplier nearby) {
+            BooleanSupplier nearby,
+            @Nullable ReadSet reads) {
+        this.reads = reads;
         this.keysRead = keysRead;
         this.nearby = nearby;
         this.calls = calls;
@@ -136,6 +140,9 @@ public final class SnapshotReader {
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
         List<Supplier<List<KeyValue>>> parts = new ArrayList<>();
         List<KeyRange> some = ranges.stream().filter(range -> !range.isEmpty()).toList();
+        if (reads != null) {
+            some.forEach(reads::add);
+        }
         for (List<KeyRange> batch :
                 calls.batches(some, KeyRange::start, range -> range.start().length())) {
             for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
@@ -222,7 +229,9 @@ public final class SnapshotReader {
                             waiting);
             if (rows != null) {
                 keysRead.add(rows.rows().size());
-                return new Page(rows.rows(), rest(range, part, rows.resumeAt(), reverse));
+                KeyRange rest = rest(range, part, rows.resumeAt(), reverse);
+                recordScan(range, rest, reverse);
+                return new Page(rows.rows(), rest);
             }
         }
     }
@@ -290,6 +299,7 @@ public final class SnapshotReader {
                             waiting);
             if (made != null) {
                 KeyRange rest = rest(range, part, made.resumeAt(), false);
+                recordScan(range, rest, false);
                 return new Run(region.id(), made.result(), rest);
             }
         }
@@ -304,7 +314,24 @@ public final class SnapshotReader {
     /// The values of keys in order; null when they have to be asked for again.
     private record Part(List<ByteSlice> keys, @Nullable List<@Nullable ByteSlice> values) {}
 
+    /// Records what of a range was scanned, which is all but the rest.
+    private void recordScan(KeyRange range, @Nullable KeyRange rest, boolean reverse) {
+        if (reads == null) {
+            return;
+        }
+        if (rest == null) {
+            reads.add(range);
+        } else if (reverse) {
+            reads.add(new KeyRange(Check.present(rest.end(), "the rest lies below"), range.end()));
+        } else {
+            reads.add(new KeyRange(range.start(), rest.start()));
+        }
+    }
+
     private Part getBatch(List<ByteSlice> keys) {
+        if (reads != null) {
+            keys.forEach(reads::add);
+        }
         Waiting waiting = new Waiting();
         List<@Nullable ByteSlice> found = List.of();
         while (true) {
@@ -426,6 +453,9 @@ public final class SnapshotReader {
         if (!(error instanceof KeyError.Locked(LockInfo met))) {
             throw Check.unreachable("a read is never answered by " + error);
         }
+        if (resolver.isValidating(met) && waiting.spare()) {
+            return;
+        }
         switch (resolver.settleForRead(met, read, mayLearn.test(met.start()))) {
             case Settlement.Cleared() -> {}
             case Settlement.PassOver() -> passOver(met.start());
@@ -479,14 +509,24 @@ public final class SnapshotReader {
     private final class Waiting {
         private final Backoff backoff =
                 new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
-        private final long deadline = calls.env().clock().nanos() + LOCK_PATIENCE_NANOS;
+        private final long began = calls.env().clock().nanos();
 
         void pause() {
             backoff.pause();
         }
 
+        /// Gives a validating transaction time to commit: a push would make it start over. False once that is used up.
+        boolean spare() {
+            long leftNanos =
+                    began + LockResolver.VALIDATION_GRACE_NANOS - calls.env().clock().nanos();
+            if (leftNanos > 0) {
+                backoff.pause(leftNanos);
+            }
+            return leftNanos > 0;
+        }
+
         void forLock(LockInfo met, String why) {
-            if (calls.env().clock().nanos() >= deadline) {
+            if (calls.env().clock().nanos() - began >= LOCK_PATIENCE_NANOS) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
                                 "the lock on key " + met.key() + " cannot be settled: " + why)

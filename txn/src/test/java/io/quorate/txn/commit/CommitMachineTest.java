@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.model.TextScript;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitMachineTest {
     @ParameterizedTest
-    @ValueSource(strings = {"two-phases", "one-phase", "unanswered"})
+    @ValueSource(strings = {"two-phases", "one-phase", "unanswered", "async", "validated"})
     void behavesAsWritten(String script) throws IOException {
         Commands commands = new Commands();
         TextScript.run("io/quorate/txn/commit/" + script + ".txt", commands::execute);
@@ -21,16 +22,19 @@ class CommitMachineTest {
 
     @Test
     void aTimestampBeforeAMinimumIsNeverUsed() {
-        CommitMachine machine = new CommitMachine(new Timestamp(10), Timestamp.MAX, false);
+        CommitMachine machine =
+                new CommitMachine(
+                        new Timestamp(10), Timestamp.MAX, false, CommitProtocol.TWO_PHASE);
         machine.prewritten(new Timestamp(31));
         assertThatThrownBy(() -> machine.drawn(new Timestamp(30)))
                 .isInstanceOf(InvariantBroken.class);
     }
 
-    /// The words of the scripts: `new one|two START MAX`, then what happened. Each prints what is to be
+    /// The words of the scripts: `new one|two START MAX [PROTOCOL]`, then what happened. Each prints what is to be
     /// done next.
     private static final class Commands {
-        private CommitMachine machine = new CommitMachine(Timestamp.ZERO, Timestamp.MAX, false);
+        private CommitMachine machine =
+                new CommitMachine(Timestamp.ZERO, Timestamp.MAX, false, CommitProtocol.TWO_PHASE);
 
         String execute(String line) {
             String[] words = line.split(" ");
@@ -38,7 +42,14 @@ class CommitMachineTest {
                 case "new" ->
                         machine =
                                 new CommitMachine(
-                                        at(words[2]), at(words[3]), words[1].equals("one"));
+                                        at(words[2]),
+                                        at(words[3]),
+                                        words[1].equals("one"),
+                                        words.length > 4
+                                                ? CommitProtocol.valueOf(words[4])
+                                                : CommitProtocol.TWO_PHASE);
+                case "validated" -> machine.validated();
+                case "mayBePrewritten" -> machine.mayBePrewritten(words[1].equals("all"));
                 case "prewritten" -> machine.prewritten(at(words[1]));
                 case "foundCommitted" -> machine.foundCommitted(at(words[1]));
                 case "cannotPrewriteAtOnce" -> machine.cannotPrewriteAtOnce();

@@ -1,9 +1,12 @@
 package io.quorate.txn.model;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -22,9 +25,21 @@ final class ModelKey {
             long ttlMillis,
             Timestamp forUpdate,
             Timestamp minCommit,
-            ByteSlice value) {
+            ByteSlice value,
+            CommitProtocol protocol,
+            List<ByteSlice> secondaries) {
         LockInfo info(ByteSlice key) {
-            return new LockInfo(key, kind, start, primary, ttlMillis, forUpdate, minCommit);
+            return new LockInfo(
+                    key,
+                    kind,
+                    start,
+                    primary,
+                    ttlMillis,
+                    forUpdate,
+                    minCommit,
+                    RowLock.of(kind),
+                    protocol,
+                    List.of());
         }
 
         boolean isPessimistic() {
@@ -36,11 +51,29 @@ final class ModelKey {
         }
 
         Lock pushed(Timestamp newMinCommit) {
-            return new Lock(kind, start, primary, ttlMillis, forUpdate, newMinCommit, value);
+            return new Lock(
+                    kind,
+                    start,
+                    primary,
+                    ttlMillis,
+                    forUpdate,
+                    newMinCommit,
+                    value,
+                    protocol,
+                    secondaries);
         }
 
         Lock prolonged(long newTtlMillis) {
-            return new Lock(kind, start, primary, newTtlMillis, forUpdate, minCommit, value);
+            return new Lock(
+                    kind,
+                    start,
+                    primary,
+                    newTtlMillis,
+                    forUpdate,
+                    minCommit,
+                    value,
+                    protocol,
+                    secondaries);
         }
     }
 

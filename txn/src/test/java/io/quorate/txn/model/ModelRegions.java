@@ -7,6 +7,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionHeader;
@@ -83,6 +84,8 @@ public final class ModelRegions {
                     prewrite.mutations().stream().map(mutation -> mutation.key()).toList();
             case RegionRequest.PessimisticLock lock -> lock.keys();
             case RegionRequest.PessimisticRollback back -> back.keys();
+            case RegionRequest.Validate validate -> List.of(validate.spans().getFirst().start());
+            case RegionRequest.CheckSecondaryLocks check -> check.keys();
             case RegionRequest.Commit commit -> commit.keys();
             case RegionRequest.Rollback rollback -> rollback.keys();
             case RegionRequest.CheckTxnStatus check -> List.of(check.primary());

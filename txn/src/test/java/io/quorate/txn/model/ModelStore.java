@@ -2,11 +2,13 @@ package io.quorate.txn.model;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
+import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -24,13 +26,15 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.model.ModelKey.Lock;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All keys of the cluster, and what each request does to them, in one step.
+/// All keys of the cluster, and what each request does to them, in one step. Every lock is exclusive: tests of
+/// the other modes use real regions.
 public final class ModelStore {
     private static final int PROGRAM_KEYS_MAX = 11;
     private static final int RESOLVED_MAX = 40;
@@ -51,6 +55,9 @@ public final class ModelStore {
             case RegionRequest.Commit commit -> commit(commit);
             case RegionRequest.Rollback rollback -> rollback(rollback);
             case RegionRequest.CheckTxnStatus check -> new Status(null, check(check));
+            case RegionRequest.CheckSecondaryLocks check -> new Status(null, check(check));
+            case RegionRequest.Validate validate ->
+                    new RegionReply.Validated(validate(validate), null);
             case RegionRequest.ResolveLock resolve -> resolve(resolve);
             case RegionRequest.ResolveRange resolve -> resolve(resolve);
             case RegionRequest.TxnHeartbeat beat -> heartbeat(beat);
@@ -200,6 +207,24 @@ public final class ModelStore {
                 : new KeyError.Locked(lock.info(key));
     }
 
+    private @Nullable KeyError validate(RegionRequest.Validate request) {
+        maxRead = Timestamp.max(maxRead, request.commit());
+        for (KeyRange span : request.spans()) {
+            for (ByteSlice key : part(span).keySet()) {
+                ModelKey state = at(key);
+                Timestamp changed = state.versions.floorKey(request.commit());
+                if (changed != null && changed.isAfter(request.snapshot())) {
+                    return new KeyError.WriteConflict(key, Timestamp.ZERO, changed);
+                }
+                KeyError blocking = blocking(key, request.commit(), request.resolved());
+                if (blocking != null && state.ownLock(request.start()) == null) {
+                    return blocking;
+                }
+            }
+        }
+        return null;
+    }
+
     private Answer prewrite(RegionRequest.Prewrite request) {
         KeyError error = null;
         boolean untouched = true;
@@ -248,13 +273,21 @@ public final class ModelStore {
     }
 
     private Answer lockAll(RegionRequest.Prewrite request) {
+        Timestamp computed =
+                request.protocol() == CommitProtocol.ASYNC
+                        ? computedCommit(request)
+                        : Timestamp.ZERO;
         Timestamp least = Timestamp.ZERO;
         for (Mutation mutation : request.mutations()) {
             ModelKey state = at(mutation.key());
             Lock own = state.ownLock(request.start());
             if (own == null || own.isPessimistic()) {
                 Timestamp forUpdate = Timestamp.max(request.start(), request.forUpdate());
-                Timestamp minCommit = new Timestamp(forUpdate.value() + 1);
+                if (computed.isAfter(request.maxCommit())) {
+                    return new Prewritten(
+                            new KeyError.CommitTooLate(request.maxCommit()), Timestamp.ZERO, null);
+                }
+                Timestamp minCommit = Timestamp.max(computed, new Timestamp(forUpdate.value() + 1));
                 long ttlMillis = request.ttlMillis();
                 if (own != null) {
                     minCommit = Timestamp.max(minCommit, own.minCommit());
@@ -268,7 +301,9 @@ public final class ModelStore {
                                 ttlMillis,
                                 request.forUpdate(),
                                 minCommit,
-                                mutation.value());
+                                mutation.value(),
+                                request.protocol(),
+                                request.secondaries());
                 state.lock = own;
             }
             least = Timestamp.max(least, own.minCommit());
@@ -276,17 +311,21 @@ public final class ModelStore {
         return new Prewritten(null, least, null);
     }
 
-    private Answer commitAtOnce(RegionRequest.Prewrite request) {
+    private Timestamp computedCommit(RegionRequest.Prewrite request) {
         Timestamp last =
                 Timestamp.max(maxRead, Timestamp.max(request.start(), request.forUpdate()));
         for (Mutation mutation : request.mutations()) {
             last = Timestamp.max(last, mutation.conflictFloor());
             Lock own = at(mutation.key()).lock;
             if (own != null) {
-                last = Timestamp.max(last, own.minCommit());
+                last = Timestamp.max(last, new Timestamp(own.minCommit().value() - 1));
             }
         }
-        Timestamp commit = new Timestamp((last.value() + 1) | 1);
+        return new Timestamp((last.value() + 1) | 1);
+    }
+
+    private Answer commitAtOnce(RegionRequest.Prewrite request) {
+        Timestamp commit = computedCommit(request);
         if (commit.isAfter(request.maxCommit())) {
             return new Prewritten(
                     new KeyError.CommitTooLate(request.maxCommit()), Timestamp.ZERO, null);
@@ -330,7 +369,9 @@ public final class ModelStore {
                                 request.ttlMillis(),
                                 forUpdate,
                                 minCommit,
-                                ByteSlice.EMPTY);
+                                ByteSlice.EMPTY,
+                                CommitProtocol.TWO_PHASE,
+                                List.of());
             }
             values.add(state.valueAt(Timestamp.MAX));
         }
@@ -356,6 +397,7 @@ public final class ModelStore {
             ModelKey state = at(key);
             Lock own = state.ownLock(request.start());
             if (own != null
+                    && request.keep() == null
                     && own.isPessimistic()
                     && !own.forUpdate().isAfter(request.forUpdate())) {
                 state.lock = null;
@@ -410,10 +452,17 @@ public final class ModelStore {
                 return new TxnStatus.Committed(committed);
             }
             if (!state.isRolledBack(request.start()) && !request.rollbackIfMissing()) {
+                maxRead = Timestamp.max(maxRead, request.caller());
                 return new TxnStatus.Missing();
+            }
+            if (!state.isRolledBack(request.start()) && request.resolvingPessimistic()) {
+                return new TxnStatus.PessimisticLockGone();
             }
             state.rollBack(request.start(), true);
             return new TxnStatus.RolledBack();
+        }
+        if (lock.protocol() == CommitProtocol.ASYNC) {
+            return new TxnStatus.Async(lock.info(request.primary()), lock.secondaries());
         }
         if (lock.expired(request.now())) {
             if (lock.isPessimistic() && request.resolvingPessimistic()) {
@@ -429,6 +478,28 @@ public final class ModelStore {
             state.lock = lock;
         }
         return new TxnStatus.Live(lock.info(request.primary()), lock.minCommit());
+    }
+
+    private TxnStatus check(RegionRequest.CheckSecondaryLocks request) {
+        List<LockInfo> locks = new ArrayList<>();
+        for (ByteSlice key : request.keys()) {
+            ModelKey state = at(key);
+            Lock own = state.ownLock(request.start());
+            Timestamp committed = state.commitOf(request.start());
+            if (own != null && !own.isPessimistic()) {
+                locks.add(own.info(key));
+            } else if (committed != null) {
+                return new TxnStatus.Committed(committed);
+            } else if (state.isRolledBack(request.start()) || request.rollbackIfMissing()) {
+                state.rollBack(request.start(), true);
+                return new TxnStatus.RolledBack();
+            } else {
+                maxRead = Timestamp.max(maxRead, request.caller());
+                return new TxnStatus.Missing();
+            }
+        }
+        LockInfo latest = Collections.max(locks, Comparator.comparing(LockInfo::minCommit));
+        return new TxnStatus.Live(latest, latest.minCommit());
     }
 
     private Answer resolve(RegionRequest.ResolveLock request) {

@@ -28,6 +28,11 @@ public final class TxnWorld implements AutoCloseable {
                     Isolation.REPEATABLE_READ, LockMode.PESSIMISTIC, false, false, 0);
     public static final TransactionOptions OPTIMISTIC =
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, false, false, 0);
+
+    /// Commits in two phases once it has read a key that it does not write.
+    public static final TransactionOptions SERIALIZABLE =
+            new TransactionOptions(Isolation.SERIALIZABLE, LockMode.OPTIMISTIC, false, false, 0);
+
     public static final TransactionOptions AUTOCOMMIT =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, true, 0);
 

@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -151,7 +152,8 @@ final class Session {
     }
 
     private String forUpdate(List<String> keys, WaitPolicy wait) {
-        List<LockedRow> rows = active().lock(keys.stream().map(TxnWorld::key).toList(), wait);
+        List<LockedRow> rows =
+                active().lock(keys.stream().map(TxnWorld::key).toList(), RowLock.UPDATE, wait);
         List<String> found = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             ByteSlice value = rows.get(i).value();
@@ -196,7 +198,9 @@ final class Session {
         if (active().isOptimistic()) {
             return active().get(TxnWorld.key(key));
         }
-        return active().lock(Arrays.asList(TxnWorld.key(key)), WaitPolicy.WAIT).getFirst().value();
+        return active().lock(Arrays.asList(TxnWorld.key(key)), RowLock.UPDATE, WaitPolicy.WAIT)
+                .getFirst()
+                .value();
     }
 
     private String savepoint(String name) {

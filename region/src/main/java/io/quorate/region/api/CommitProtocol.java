@@ -1,0 +1,12 @@
+package io.quorate.region.api;
+
+/// How the transaction of a prewritten lock gets its commit timestamp.
+public enum CommitProtocol {
+    /// From the oracle, after all prewrites. Readers may push it.
+    TWO_PHASE,
+    /// As [#TWO_PHASE], and its reads are validated at that timestamp: a push makes it validate again.
+    VALIDATED,
+    /// The highest minimum commit timestamp of its locks, which nobody can push. Once all its keys are locked, only
+    /// its own coordinator may roll it back.
+    ASYNC
+}

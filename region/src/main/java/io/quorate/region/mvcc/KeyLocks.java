@@ -1,0 +1,65 @@
+package io.quorate.region.mvcc;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// All locks of a key: at most one of each transaction, in compatible modes.
+///
+/// @param stored those in the engine
+/// @param held those that only the leader has
+public record KeyLocks(ByteSlice key, List<LockRecord> stored, List<LockRecord> held) {
+    /// The lock of the transaction that started then.
+    public @Nullable LockRecord of(Timestamp start) {
+        LockRecord inEngine = find(stored, start);
+        LockRecord inMemory = find(held, start);
+        Check.that(inEngine == null || inMemory == null, "a transaction has one lock on a key");
+        return inEngine == null ? inMemory : inEngine;
+    }
+
+    public boolean isHeld(Timestamp start) {
+        return find(held, start) != null;
+    }
+
+    /// The locks of other transactions that conflict with a mode; null if there are none.
+    public @Nullable LockInfo blocking(Timestamp start, RowLock mode) {
+        if (stored.isEmpty() && held.isEmpty()) {
+            return null;
+        }
+        List<LockRecord> others =
+                Stream.concat(stored.stream(), held.stream())
+                        .filter(lock -> !lock.belongsTo(start) && lock.mode().conflictsWith(mode))
+                        .sorted(Comparator.comparing(LockRecord::start))
+                        .toList();
+        return others.isEmpty()
+                ? null
+                : others.getFirst()
+                        .info(key, others.stream().skip(1).map(LockRecord::start).toList());
+    }
+
+    /// The prewritten PUT or DELETE, if there is one: its transaction may be committed already.
+    public @Nullable LockRecord pendingWrite() {
+        for (LockRecord lock : stored) {
+            if (lock.kind() == LockKind.PUT || lock.kind() == LockKind.DELETE) {
+                return lock;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable LockRecord find(List<LockRecord> locks, Timestamp start) {
+        for (LockRecord lock : locks) {
+            if (lock.belongsTo(start)) {
+                return lock;
+            }
+        }
+        return null;
+    }
+}

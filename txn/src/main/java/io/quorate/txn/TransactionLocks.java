@@ -1,0 +1,259 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.buffer.LockLog;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.KeepAlive;
+import io.quorate.txn.lock.LockRequest;
+import io.quorate.txn.lock.LockTable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The row locks of one transaction: those it *holds* at the regions in pessimistic mode, and those it has *noted* for
+/// its commit to check in optimistic mode.
+final class TransactionLocks {
+    /// Locks are released so many at a time.
+    private static final int RELEASED_MAX = 4_096;
+
+    private final Services services;
+    private final MutationBuffer buffer;
+    private final Supplier<TransactionAge> age;
+    private final boolean rerunHelps;
+    private final LockTable table = new LockTable();
+    private final LockLog noted = new LockLog();
+
+    private long timeoutMillis;
+    private @Nullable Timestamp parentStart;
+
+    /// The locks up to here stay until the transaction ends.
+    private Mark kept = new Mark(0, 0, 0);
+
+    record Mark(int held, int noted, long bytes) {}
+
+    /// @param buffer counts the memory
+    /// @param age begins the transaction if need be
+    TransactionLocks(
+            Services services,
+            TransactionOptions options,
+            MutationBuffer buffer,
+            Supplier<TransactionAge> age) {
+        this.services = services;
+        this.buffer = buffer;
+        this.age = age;
+        this.rerunHelps = options.isolation() == Isolation.READ_COMMITTED;
+        this.timeoutMillis = options.lockTimeoutMillis();
+    }
+
+    long timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    void setTimeout(long millis) {
+        timeoutMillis = millis;
+    }
+
+    /// Deadlock detection counts later waits as that transaction's; null for this one's own.
+    void waitAs(@Nullable Timestamp start) {
+        parentStart = start;
+    }
+
+    @Nullable HeldLock held(ByteSlice key) {
+        return table.get(key);
+    }
+
+    @Nullable HeldLock noted(ByteSlice key) {
+        return noted.get(key);
+    }
+
+    boolean holds(ByteSlice key, RowLock mode) {
+        HeldLock held = table.get(key);
+        return held != null && held.mode().covers(mode);
+    }
+
+    /// Whether the commit will find out if the key's value changed since it was locked.
+    boolean protectsValue(ByteSlice key) {
+        HeldLock note = noted.get(key);
+        return holds(key, RowLock.SHARE) || (note != null && note.mode().covers(RowLock.SHARE));
+    }
+
+    @Nullable ByteSlice primary() {
+        return table.primary();
+    }
+
+    Timestamp latestForUpdate() {
+        return table.latestForUpdate();
+    }
+
+    boolean mayHaveIn(KeyRange range) {
+        return table.mayHaveIn(range) || noted.hasKeysIn(range);
+    }
+
+    /// The locked keys in order, without those that pass a test. A transaction either holds locks or notes them.
+    List<ByteSlice> keysBut(Predicate<ByteSlice> isLeftOut) {
+        List<ByteSlice> keys = new ArrayList<>();
+        for (ByteSlice key : table.isEmpty() ? noted.keys() : table.held()) {
+            Cancellation.step();
+            if (!isLeftOut.test(key)) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    /// @param read at which the row was read
+    void note(ByteSlice key, RowLock mode, Timestamp read) {
+        HeldLock before = noted.get(key);
+        if (before == null || !before.mode().covers(mode)) {
+            buffer.countLock(key);
+            noted.put(
+                    key,
+                    new HeldLock(
+                            mode, before == null ? read : Timestamp.min(before.since(), read)));
+        }
+    }
+
+    /// Locks keys, given in order, that are not held in that mode yet.
+    ///
+    /// @param duplicate the error for a key that exists; null where keys may exist
+    SortedMap<ByteSlice, LockedRow> take(
+            Collection<ByteSlice> keys,
+            HeldLock wanted,
+            WaitPolicy wait,
+            @Nullable Function<ByteSlice, QuorateException> duplicate) {
+        keys.forEach(buffer::countLock);
+        SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
+        byLock(keys)
+                .forEach((weaker, some) ->
+                        rows.putAll(
+                                send(some, wanted, weaker.orElse(null), false, wait, duplicate)));
+        return rows;
+    }
+
+    /// Locks the newest version of a key that has no lock yet, if there is one, and returns it.
+    @Nullable ByteSlice takeNewest(ByteSlice key, HeldLock least) {
+        buffer.countLock(key);
+        return Check.present(
+                        send(List.of(key), least, null, true, WaitPolicy.WAIT, null).get(key),
+                        "the asked key has a row")
+                .value();
+    }
+
+    /// Locks are lost with their leader. A prewrite would notice; without writes, they are requested
+    /// again at their original timestamps, which leaves no record for others to conflict with.
+    void verify() {
+        try {
+            byLock(table.held())
+                    .forEach((held, keys) ->
+                            send(keys, held.orElseThrow(), null, false, WaitPolicy.NOWAIT, null));
+        } catch (QuorateException error) {
+            if (error.code() == ErrorCode.NEWER_ROW
+                    || error.code() == ErrorCode.LOCK_NOT_AVAILABLE) {
+                throw Conflicts.lostLock();
+            }
+            throw error;
+        }
+    }
+
+    Mark mark() {
+        return new Mark(table.mark(), noted.mark(), buffer.lockBytes());
+    }
+
+    /// No rollback to a savepoint releases the locks so far.
+    void keep() {
+        kept = mark();
+    }
+
+    /// Releases or weakens what was locked since a mark.
+    ///
+    /// @param start null if the transaction has none yet
+    /// @param released told each key concerned
+    void rollbackTo(Mark mark, @Nullable Timestamp start, Consumer<ByteSlice> released) {
+        noted.rollbackTo(Math.max(mark.noted(), kept.noted())).forEach(released);
+        buffer.uncountLocks(Math.max(mark.bytes(), kept.bytes()));
+        if (start == null) {
+            return;
+        }
+        int target = Math.max(mark.held(), kept.held());
+        boolean isAnswered = true;
+        do {
+            table.rollbackTo(Math.max(target, table.mark() - RELEASED_MAX)).forEach(released);
+            isAnswered = isAnswered && services.locker().giveBackUnheld(table, start);
+        } while (table.mark() > target);
+        if (table.isEmpty()) {
+            services.keepAlive().forget(start);
+        }
+    }
+
+    /// At the end of a transaction that prewrote nothing: all locks, whatever they were raised to.
+    void giveBackAll(Timestamp start) {
+        services.committer().giveBackLocks(start, Timestamp.MAX, table.held());
+        if (!table.perhaps().isEmpty()) {
+            services.committer().giveBackLocks(start, Timestamp.MAX, table.perhaps());
+        }
+    }
+
+    /// Groups keys by the lock that is held on them.
+    private Map<Optional<HeldLock>, List<ByteSlice>> byLock(Collection<ByteSlice> keys) {
+        Map<Optional<HeldLock>, List<ByteSlice>> groups = new LinkedHashMap<>();
+        for (ByteSlice key : keys) {
+            groups.computeIfAbsent(Optional.ofNullable(table.get(key)), _ -> new ArrayList<>())
+                    .add(key);
+        }
+        return groups;
+    }
+
+    private SortedMap<ByteSlice, LockedRow> send(
+            List<ByteSlice> keys,
+            HeldLock wanted,
+            @Nullable HeldLock upgraded,
+            boolean newest,
+            WaitPolicy wait,
+            @Nullable Function<ByteSlice, QuorateException> duplicate) {
+        TransactionAge running = age.get();
+        LockRequest request =
+                new LockRequest(
+                        running.start(),
+                        parentStart == null ? running.start() : parentStart,
+                        wanted.since(),
+                        wanted.mode(),
+                        upgraded,
+                        newest,
+                        rerunHelps,
+                        wait,
+                        timeoutMillis,
+                        () -> running.millis() + KeepAlive.FIRST_TTL_MILLIS,
+                        duplicate);
+        try {
+            return services.locker().lock(table, keys, request);
+        } finally {
+            ByteSlice primary = table.primary();
+            if (primary != null) {
+                services.keepAlive().watch(running.start(), primary, running::millis);
+            }
+        }
+    }
+}

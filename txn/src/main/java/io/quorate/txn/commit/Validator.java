@@ -1,0 +1,163 @@
+package io.quorate.txn.commit;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.region.api.KeyError;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.call.Backoff;
+import io.quorate.txn.call.Fanout;
+import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.lock.LockResolver;
+import io.quorate.txn.lock.Settlement;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Validates the reads of a SERIALIZABLE transaction at its commit timestamp, in all regions at once.
+///
+/// Its writes are prewritten by then. A transaction that overwrites one of its reads either has a version or a lock
+/// there, which is found, or prewrites after the validation and so gets a later timestamp. Commit timestamps are
+/// therefore a serial order.
+///
+/// A lock in the way is pushed past the commit timestamp, as by any reader. Two validating transactions could push each
+/// other for ever, so the younger one waits for the older one instead, briefly, and then gives up.
+record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
+    private static final long BACKOFF_FIRST_NANOS = 1_000_000;
+    private static final long BACKOFF_MAX_NANOS = 100_000_000;
+
+    /// Why the transaction cannot commit at that timestamp; null if it can.
+    @Nullable AbortReason validate(Timestamp commit) {
+        List<KeyRange> parts = new ArrayList<>();
+        for (KeyRange span : plan.reads()) {
+            calls.regionsOf(span).forEach(region -> parts.add(region.range().intersect(span)));
+        }
+        List<Supplier<Optional<AbortReason>>> work = new ArrayList<>();
+        for (List<KeyRange> batch :
+                calls.batches(parts, KeyRange::start, span -> 2 * span.start().length())) {
+            work.add(() -> Optional.ofNullable(new Batch(batch, commit).run()));
+        }
+        return Fanout.all(calls.env(), "validate", work).stream()
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Spans that lay in one region when they were grouped.
+    private final class Batch {
+        private final Deque<KeyRange> open;
+        private final Timestamp commit;
+        private final List<Timestamp> passedOver = new ArrayList<>();
+        private final Backoff backoff =
+                new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+        private long progressNanos = calls.env().clock().nanos();
+
+        Batch(List<KeyRange> spans, Timestamp commit) {
+            this.open = new ArrayDeque<>(spans);
+            this.commit = commit;
+        }
+
+        @Nullable AbortReason run() {
+            AbortReason refusal = null;
+            while (refusal == null && !open.isEmpty()) {
+                List<KeyRange> spans = List.copyOf(open);
+                List<Timestamp> resolved = List.copyOf(passedOver);
+                SendResult sent =
+                        calls.send(
+                                spans.getFirst().start(),
+                                RegionCalls.TIMEOUT_NANOS,
+                                header ->
+                                        new RegionRequest.Validate(
+                                                header,
+                                                spans,
+                                                plan.start(),
+                                                plan.snapshot(),
+                                                commit,
+                                                resolved));
+                refusal =
+                        switch (sent) {
+                            case SendResult.Answered(RegionReply.Answer answer) ->
+                                    judge(RegionCalls.as(RegionReply.Validated.class, answer));
+                            case SendResult.Regroup() -> pause("the region was split");
+                            case SendResult.Unavailable(String why) ->
+                                    new AbortReason.Unreachable(why);
+                            case SendResult.Unknown(String why) -> pause(why);
+                        };
+            }
+            return refusal;
+        }
+
+        private @Nullable AbortReason judge(RegionReply.Validated answer) {
+            return switch (answer.error()) {
+                case null -> {
+                    advanceTo(answer.resumeAt());
+                    yield null;
+                }
+                case KeyError.Locked(LockInfo lock) -> settle(lock);
+                case KeyError.WriteConflict(ByteSlice key, _, _) ->
+                        new AbortReason.ReadChanged(key);
+                case KeyError.TooOld _ -> new AbortReason.RolledBack("it is too old");
+                case KeyError other ->
+                        throw Check.unreachable("a validation is not answered by " + other);
+            };
+        }
+
+        private void advanceTo(@Nullable ByteSlice resumeAt) {
+            progressNanos = calls.env().clock().nanos();
+            if (resumeAt == null) {
+                open.clear();
+                return;
+            }
+            while (!open.getFirst().contains(resumeAt)) {
+                open.removeFirst();
+            }
+            open.addFirst(new KeyRange(resumeAt, open.removeFirst().end()));
+        }
+
+        private @Nullable AbortReason settle(LockInfo lock) {
+            boolean yields = resolver.isValidating(lock) && lock.start().isBefore(plan.start());
+            if (yields && waitedNanos() < LockResolver.VALIDATION_GRACE_NANOS) {
+                backoff.pause(LockResolver.VALIDATION_GRACE_NANOS - waitedNanos());
+                return null;
+            }
+            Settlement settlement =
+                    yields
+                            ? resolver.settleForWrite(lock, lock.key().successor())
+                            : resolver.settleForRead(lock, commit, false);
+            return switch (settlement) {
+                case Settlement.Cleared() -> null;
+                case Settlement.PassOver() -> {
+                    passedOver.add(lock.start());
+                    yield null;
+                }
+                case Settlement.ReadThrough _ -> new AbortReason.ReadChanged(lock.key());
+                case Settlement.Held() ->
+                        yields
+                                ? new AbortReason.ReadChanged(lock.key())
+                                : pause("a lock is still being prewritten");
+                case Settlement.Unreachable(String why) -> pause(why);
+            };
+        }
+
+        /// Null where there is time for another try.
+        private @Nullable AbortReason pause(String why) {
+            if (waitedNanos() >= RegionCalls.TIMEOUT_NANOS) {
+                return new AbortReason.Unreachable(why);
+            }
+            backoff.pause();
+            return null;
+        }
+
+        private long waitedNanos() {
+            return calls.env().clock().nanos() - progressNanos;
+        }
+    }
+}

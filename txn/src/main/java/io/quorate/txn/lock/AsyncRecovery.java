@@ -1,0 +1,91 @@
+package io.quorate.txn.lock;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.TxnStatus;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.call.Fanout;
+import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.call.RegionCalls.Delivery;
+import io.quorate.txn.lock.DecidedCache.Decision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Decides an async commit without its coordinator, from the locks of the keys that its primary lists.
+///
+/// | Found | Then |
+/// |---|---|
+/// | Every key is prewritten | The primary is committed at the highest minimum commit timestamp. |
+/// | A key is not, and the primary's time has run out | That key gets a rollback record, then the primary. |
+/// | A key is not, and there is time left | The transaction is live, and that key's region commits it after the caller. |
+///
+/// Nobody acts on a verdict before the primary has its record. That lets a coordinator that missed an answer, and has
+/// told its client nothing yet, roll the primary back as in two-phase commit: whichever comes first there is the outcome.
+record AsyncRecovery(RegionCalls calls) {
+    Asked decide(TxnStatus.Async status, Timestamp caller, Timestamp now) {
+        LockInfo primary = status.lock();
+        boolean isExpired = now.millis() - primary.start().millis() >= primary.ttlMillis();
+        List<Supplier<SendResult>> checks = new ArrayList<>();
+        for (List<ByteSlice> keys : calls.batches(status.secondaries())) {
+            checks.add(() ->
+                    calls.send(
+                            keys.getFirst(),
+                            RegionCalls.TIMEOUT_NANOS,
+                            header ->
+                                    new RegionRequest.CheckSecondaryLocks(
+                                            header, keys, primary.start(), caller, isExpired)));
+        }
+        Timestamp least = primary.minCommit();
+        boolean isComplete = true;
+        Asked failure = null;
+        for (SendResult sent : Fanout.all(calls.env(), "check-secondaries", checks)) {
+            Asked asked = Asked.of(sent, caller);
+            if (asked instanceof Asked.Decided(Decision decision)) {
+                return record(primary, decision);
+            } else if (asked instanceof Asked.Live(Timestamp minCommit)) {
+                least = Timestamp.max(least, minCommit);
+                isComplete &=
+                        sent
+                                instanceof
+                                SendResult.Answered(RegionReply.Status(_, TxnStatus.Live _));
+            } else {
+                failure = asked;
+            }
+        }
+        if (!isComplete) {
+            return new Asked.Live(least);
+        }
+        return failure != null ? failure : record(primary, new Decision.Committed(least));
+    }
+
+    private Asked record(LockInfo primary, Decision verdict) {
+        Timestamp commit = verdict.commit();
+        Delivery delivery =
+                calls.deliver(
+                        List.of(primary.key()),
+                        RegionCalls.TIMEOUT_NANOS,
+                        (header, keys) ->
+                                commit == null
+                                        ? new RegionRequest.Rollback(
+                                                header, keys, primary.start(), true)
+                                        : new RegionRequest.Commit(
+                                                header, keys, primary.start(), commit));
+        return switch (delivery) {
+            case Delivery.Done() -> new Asked.Decided(verdict);
+            case Delivery.Unanswered(String why) -> new Asked.Unreachable(why);
+            // The coordinator rolled it back, or its record is collected: the next question tells
+            // which.
+            case Delivery.Refused(KeyError.LockNotFound _) ->
+                    new Asked.Unreachable("its primary was resolved meanwhile");
+            case Delivery.Refused(KeyError.TooOld _) -> new Asked.Forgotten();
+            case Delivery.Refused(KeyError error) ->
+                    throw Check.unreachable("all keys of a transaction end alike: " + error);
+        };
+    }
+}

@@ -1,0 +1,343 @@
+package io.quorate.txn.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.RegionRouter;
+import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionDescriptor;
+import io.quorate.region.api.RegionEpoch;
+import io.quorate.region.api.RegionFaults;
+import io.quorate.region.api.RegionHeader;
+import io.quorate.region.api.RegionId;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.testing.RegionCluster;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimWorld;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.Transactions;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.TxnFaults;
+import io.quorate.txn.api.WriteMemory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Three stores with regions that begin at "", "m" and "t", and coordinators on machines of their own. Coordinators are
+/// used from the world's own thread, inside [#run].
+final class ProtocolWorld implements AutoCloseable {
+    static final long MILLI = 1_000_000;
+    static final TransactionOptions SERIALIZABLE =
+            new TransactionOptions(Isolation.SERIALIZABLE, LockMode.OPTIMISTIC, false, false, 0);
+    static final TransactionOptions SNAPSHOT =
+            new TransactionOptions(
+                    Isolation.REPEATABLE_READ, LockMode.PESSIMISTIC, false, false, 0);
+    static final TransactionOptions AUTOCOMMIT =
+            new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, true, 0);
+
+    private static final NodeId FIRST_GATEWAY = new NodeId(10);
+    private static final RegionHeader ANY =
+            new RegionHeader(new RegionId(2), new RegionEpoch(0, 0));
+
+    final RegionCluster stores;
+    final SimWorld world;
+
+    /// Sets things up and looks at results; its requests pass untouched.
+    final Gateway observer;
+
+    private int nextGateway = FIRST_GATEWAY.value();
+    private long nextRegion = 100;
+
+    ProtocolWorld(long seed) {
+        this(seed, Set.of());
+    }
+
+    ProtocolWorld(long seed, Set<RegionFaults.Rule> disabled) {
+        stores =
+                new RegionCluster(
+                        seed,
+                        new RegionStoreOptions(
+                                5_000 * MILLI, 60_000 * MILLI, 64L << 20, 1, 1 << 20, 1, 2 << 20),
+                        new RegionFaults(false, disabled));
+        world = stores.world();
+        world.env()
+                .tasks()
+                .start(
+                        "clock",
+                        () -> {
+                            while (true) {
+                                sleep(20);
+                                stores.oracle().advance(20);
+                            }
+                        });
+        stores.awaitLeader(key("a"));
+        observer = gateway();
+        run(() -> {
+            split("m");
+            split("t");
+            observer.put("a0", "0", "m0", "0", "t0", "0");
+            sleep(50);
+        });
+    }
+
+    static ByteSlice key(String text) {
+        return ByteSlice.utf8(text);
+    }
+
+    void run(Runnable scenario) {
+        world.run(world.env(), scenario);
+        assertThat(world.halts()).isEmpty();
+    }
+
+    void sleep(long millis) {
+        world.env().tasks().sleepNanos(millis * MILLI);
+    }
+
+    Gateway gateway() {
+        return gateway(WriteMemory.ofHeap());
+    }
+
+    Gateway gateway(WriteMemory memory) {
+        SimMachine machine = world.machine(new NodeId(nextGateway++));
+        machine.start();
+        return new Gateway(
+                machine.env(),
+                new RegionRouter(machine.env(), null, () -> RegionCluster.NODES),
+                memory);
+    }
+
+    /// One on a store that does not lead the region of a key.
+    Gateway followerOf(String key) {
+        RegionCluster.Node node = stores.node(another(stores.leaderOf(key(key))));
+        return new Gateway(node.env(), node.router(), WriteMemory.ofHeap());
+    }
+
+    void split(String at) {
+        List<RegionId> ids = List.of(new RegionId(nextRegion++));
+        assertThat(send(at, header -> new RegionRequest.Split(header, List.of(key(at)), ids)))
+                .isInstanceOf(SendResult.Answered.class);
+    }
+
+    /// For some seconds after a split the log keeps pessimistic locks too.
+    void awaitLocksInMemory() {
+        sleep(3_000);
+    }
+
+    void moveLeader(String key) {
+        NodeId target = another(stores.leaderOf(key(key)));
+        while (!target.equals(stores.leaderOf(key(key)))) {
+            send(key, header -> new RegionRequest.TransferLeader(header, target));
+            sleep(100);
+        }
+    }
+
+    SendResult send(String key, Function<RegionHeader, RegionRequest> request) {
+        return observer.call(() -> observer.router.send(key(key), 10_000 * MILLI, request));
+    }
+
+    /// Sends what another coordinator made.
+    SendResult deliver(ByteSlice key, RegionRequest request) {
+        return send(key.toUtf8(), header -> Tap.with(request, "header", header));
+    }
+
+    List<LockInfo> locks() {
+        List<LockInfo> locks = new ArrayList<>();
+        for (RegionDescriptor region :
+                observer.call(() -> observer.router.regionsOf(KeyRange.ALL))) {
+            SendResult sent =
+                    send(
+                            region.range().start().toUtf8(),
+                            header ->
+                                    new RegionRequest.ScanLocks(
+                                            header, region.range(), Timestamp.MAX, 100));
+            if (!(sent
+                    instanceof SendResult.Answered(RegionReply.Locks(_, List<LockInfo> found)))) {
+                return locks();
+            }
+            locks.addAll(found);
+        }
+        return locks;
+    }
+
+    private static NodeId another(NodeId leader) {
+        return RegionCluster.NODES.stream()
+                .filter(node -> !node.equals(leader))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        stores.close();
+    }
+
+    /// A coordinator.
+    final class Gateway {
+        final Env env;
+        final Transactions transactions;
+        Tap tap = Tap.NONE;
+        private final RegionRouter router;
+
+        private Gateway(Env env, RegionRouter router, WriteMemory memory) {
+            this.env = env;
+            this.router = router;
+            transactions =
+                    new Transactions(
+                            env,
+                            stores.oracle(),
+                            new Tapped(),
+                            () -> FIRST_GATEWAY,
+                            TxnFaults.NONE,
+                            memory);
+        }
+
+        /// Starts work on a thread of this node. It gives its result, or the [QuorateException] that it threw.
+        Promise<Object> start(Supplier<Object> work) {
+            Promise<Object> result = new Promise<>();
+            env.tasks()
+                    .start(
+                            "session",
+                            () -> {
+                                try {
+                                    result.complete(work.get());
+                                } catch (QuorateException error) {
+                                    result.complete(error);
+                                }
+                            });
+            return result;
+        }
+
+        <T> T call(Supplier<T> work) {
+            Promise<T> result = new Promise<>();
+            env.tasks().start("call", () -> result.complete(work.get()));
+            return result.await();
+        }
+
+        /// Begins a transaction and runs its first statement.
+        Session begin(TransactionOptions options, Consumer<Transaction> statement) {
+            Session session = new Session(this, transactions.begin(options));
+            assertThat(session.run(statement)).isEqualTo("ok");
+            return session;
+        }
+
+        /// Commits keys and their values.
+        void put(String... pairs) {
+            Session session =
+                    begin(
+                            AUTOCOMMIT,
+                            transaction -> {
+                                for (int i = 0; i < pairs.length; i += 2) {
+                                    transaction.put(key(pairs[i]), key(pairs[i + 1]));
+                                }
+                            });
+            assertThat(session.commit()).isInstanceOf(Timestamp.class);
+        }
+
+        /// The values of keys in one fresh snapshot.
+        List<String> read(String... keys) {
+            Session session = begin(SNAPSHOT, _ -> {});
+            List<String> values = Arrays.stream(keys).map(session::get).toList();
+            session.commit();
+            return values;
+        }
+
+        long metric(String name) {
+            return env.metrics().snapshot().getOrDefault(name, 0L);
+        }
+
+        private final class Tapped implements RegionClient {
+            @Override
+            public SendResult send(
+                    ByteSlice key,
+                    long timeoutNanos,
+                    Function<RegionHeader, RegionRequest> request) {
+                return tap.send(
+                        request.apply(ANY),
+                        passed ->
+                                router.send(
+                                        key,
+                                        timeoutNanos,
+                                        header -> Tap.with(passed, "header", header)));
+            }
+
+            @Override
+            public SendResult readNearby(
+                    ByteSlice key,
+                    long timeoutNanos,
+                    Function<RegionHeader, RegionRequest> request) {
+                return router.readNearby(key, timeoutNanos, request);
+            }
+
+            @Override
+            public RegionDescriptor regionOf(ByteSlice key) {
+                return router.regionOf(key);
+            }
+
+            @Override
+            public List<RegionDescriptor> regionsOf(KeyRange range) {
+                return router.regionsOf(range);
+            }
+        }
+    }
+
+    /// A transaction that is driven from outside its node.
+    record Session(Gateway gateway, Transaction transaction) {
+        Promise<Object> start(Consumer<Transaction> statement) {
+            return gateway.start(() -> {
+                transaction.beginStatement();
+                statement.accept(transaction);
+                transaction.endStatement();
+                return "ok";
+            });
+        }
+
+        /// "ok", or the SQLSTATE.
+        String run(Consumer<Transaction> statement) {
+            return text(start(statement).await());
+        }
+
+        /// "-" where there is no value.
+        String get(String key) {
+            return gateway.call(() -> {
+                ByteSlice value = transaction.get(key(key));
+                return value == null ? "-" : value.toUtf8();
+            });
+        }
+
+        Promise<Object> startCommit() {
+            return gateway.start(() -> transaction.commit(Timestamp.MAX));
+        }
+
+        /// The commit timestamp, or the error.
+        Object commit() {
+            return startCommit().await();
+        }
+
+        /// False if it fails with a serialization failure.
+        boolean commits() {
+            String outcome = text(commit());
+            assertThat(outcome).isIn("ok", "40001");
+            return outcome.equals("ok");
+        }
+
+        static String text(Object result) {
+            return result instanceof QuorateException error ? error.code().sqlState() : "ok";
+        }
+    }
+}
