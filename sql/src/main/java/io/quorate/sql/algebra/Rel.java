@@ -1,6 +1,7 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.common.check.Check;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -530,7 +531,7 @@ public sealed interface Rel {
     }
 
     /// @param keySlot where the row's key stands; NULL where an outer join found no row
-    record LockTarget(TableDescriptor table, int keySlot, WaitPolicy waitPolicy) {}
+    record LockTarget(TableDescriptor table, int keySlot, RowLock mode, WaitPolicy waitPolicy) {}
 
     private static List<SqlType> joinedTypes(JoinKind kind, Rel left, Rel right) {
         return switch (kind) {

@@ -232,7 +232,7 @@ final class Cursors implements PortalOwner {
     private boolean keepsView(StatementHandle handle) {
         if (handle.hasPlan()) {
             return !handle.writes()
-                    && session.settings().forStatements().isolation() == Isolation.REPEATABLE_READ;
+                    && session.settings().forStatements().isolation() != Isolation.READ_COMMITTED;
         }
         Statement utility = utilityOf(handle);
         return utility == null

@@ -1,9 +1,11 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.region.api.KeyRange;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class TransactionState {
     private static final int TRIES = 100;
     private static final int SAVEPOINT_BYTES = 192;
+
+    /// The schema lease protects what a SERIALIZABLE transaction reads here.
+    private static final KeyRange CATALOG = KeyRange.prefix(ByteSlice.utf8("m"));
 
     private final TransactionManager manager;
     private final SchemaManager schemas;
@@ -148,7 +153,7 @@ final class TransactionState {
     }
 
     private void beginWith(Schema bound) {
-        if (isolation() == Isolation.REPEATABLE_READ) {
+        if (isolation() != Isolation.READ_COMMITTED) {
             guard.fix(bound.catalog());
         }
     }
@@ -160,7 +165,7 @@ final class TransactionState {
         Transaction open = transaction;
         if (open == null) {
             startImplicit();
-            open = manager.begin(options(false, lockMode()));
+            open = begin(options(false, lockMode()));
             open.setFollowerReads(
                     settings.forStatements().readConsistency() != ReadConsistency.LEADER);
             transaction = open;
@@ -225,7 +230,7 @@ final class TransactionState {
         Check.that(isFresh(), "a load that stands alone begins its transaction");
         startImplicit();
         LockMode mode = table.isCheckedByItself() ? LockMode.OPTIMISTIC : lockMode();
-        Transaction begun = manager.begin(options(false, mode));
+        Transaction begun = begin(options(false, mode));
         transaction = begun;
         locks.runs(begun);
         beginWith(bound);
@@ -237,7 +242,7 @@ final class TransactionState {
     Transaction alone(LockMode mode) {
 
         // Only a statement without locks is checked as a whole and can run again at its commit.
-        Transaction begun = manager.begin(options(mode == LockMode.OPTIMISTIC, mode));
+        Transaction begun = begin(options(mode == LockMode.OPTIMISTIC, mode));
         locks.runs(begun);
         return begun;
     }
@@ -478,6 +483,9 @@ final class TransactionState {
             if (own != null) {
                 own.afterRollback();
             }
+        } else if (transaction != null) {
+            // Others need not wait for the ROLLBACK TO that has to follow.
+            transaction.rollbackTo(savepoints.getLast().mark());
         }
         locks.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().locks());
     }
@@ -513,6 +521,12 @@ final class TransactionState {
         if (transaction != null) {
             transaction.setLockTimeout(settings.forStatements().lockTimeoutMillis());
         }
+    }
+
+    private Transaction begin(TransactionOptions options) {
+        Transaction begun = manager.begin(options);
+        begun.excludeFromValidation(CATALOG);
+        return begun;
     }
 
     private TransactionOptions options(boolean autocommit, LockMode mode) {

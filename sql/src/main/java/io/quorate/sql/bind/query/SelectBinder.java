@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
@@ -365,11 +366,19 @@ final class SelectBinder {
                         case NOWAIT -> WaitPolicy.NOWAIT;
                         case SKIP_LOCKED -> WaitPolicy.SKIP_LOCKED;
                     };
+            RowLock mode =
+                    switch (locking.strength()) {
+                        case KEY_SHARE -> RowLock.KEY_SHARE;
+                        case SHARE -> RowLock.SHARE;
+                        case NO_KEY_UPDATE -> RowLock.NO_KEY_UPDATE;
+                        case UPDATE -> RowLock.UPDATE;
+                    };
             for (Scope.Table table : lockedTables(locking, scope)) {
                 if (table.table() != null && table.keySlot() >= 0) {
                     Expr key =
                             new Expr.ColumnRef(table.keySlot(), io.quorate.sql.type.SqlType.BYTEA);
-                    targets.add(new LockTarget(table.table(), slotOf(key, expressions), wait));
+                    targets.add(
+                            new LockTarget(table.table(), slotOf(key, expressions), mode, wait));
                 }
             }
         }

@@ -94,6 +94,11 @@ public final class ClusterStages implements Stages {
             return null;
         }
         List<StagedQuery.Plan> plans = plans(stages, tasks, context.parameters());
+        for (Stage stage : stages) {
+            if (stage.table() != null) {
+                context.transaction().countAsRead(stage.table());
+            }
+        }
         List<TaskId> given = new ArrayList<>();
         try (StagedQuery query =
                 new StagedQuery(

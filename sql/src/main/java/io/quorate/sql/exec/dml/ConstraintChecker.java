@@ -7,6 +7,7 @@ import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -35,11 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// Runs the queued [ConstraintChecks] at the end of a statement: first the referential actions, in the order
 /// of the changes, then the lookups of referenced rows, then the search for duplicates.
 ///
-/// A row may refer to another only while it holds a lock on the key it refers by. Whoever takes a key
-/// away locks it, too, and then looks for rows that refer to it; the lock is refused as that of a
+/// A row may refer to another only while it holds a KEY SHARE lock on the key it refers by. Whoever takes a key
+/// away locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
 /// newer row where a referring row was committed since the statement's snapshot, so that the statement
-/// runs again and sees it. There is one kind of lock: rows that refer to the same key take turns
-/// until they commit.
+/// runs again and sees it.
 public final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
@@ -126,7 +126,7 @@ public final class ConstraintChecker {
         ByteSlice key = keyOf(change);
         Transaction transaction = frame.context().transaction();
         if (!dependent.index().primary()) {
-            transaction.lock(List.of(key), WaitPolicy.WAIT);
+            transaction.lock(List.of(key), RowLock.UPDATE, WaitPolicy.WAIT);
         }
         if (action == Action.NO_ACTION && transaction.get(key) != null) {
             // Another row of the same statement has the key now.
@@ -136,7 +136,7 @@ public final class ConstraintChecker {
         Operator rows = frame.statement().invoke(values).operator(dependent.rows());
         int width = dependent.table().rows().table().columns().size();
         boolean stillReferring = false;
-        try (TargetRows targets = TargetRows.read(rows, width, frame)) {
+        try (TargetRows targets = TargetRows.read(rows, width, lockFor(change, action), frame)) {
             switch (action) {
                 case NO_ACTION, RESTRICT -> {
                     if (!targets.rows().isEmpty()) {
@@ -150,6 +150,15 @@ public final class ConstraintChecker {
         if (stillReferring) {
             handle(change, Action.NO_ACTION, frame);
         }
+    }
+
+    /// The lock that an action takes on the referring rows.
+    private static RowLock lockFor(Gone change, Action action) {
+        return switch (action) {
+            case NO_ACTION, RESTRICT -> RowLock.SHARE;
+            case CASCADE -> change.newRow() == null ? RowLock.UPDATE : RowLock.NO_KEY_UPDATE;
+            case SET_NULL, SET_DEFAULT -> RowLock.NO_KEY_UPDATE;
+        };
     }
 
     /// The key of the referenced index that the old row had.
@@ -280,7 +289,7 @@ public final class ConstraintChecker {
         Cancellation.check();
         List<ByteSlice> keys = new ArrayList<>(wanted.keySet());
         Transaction transaction = frame.context().transaction();
-        List<LockedRow> locked = transaction.lock(keys, WaitPolicy.WAIT);
+        List<LockedRow> locked = transaction.lock(keys, RowLock.KEY_SHARE, WaitPolicy.WAIT);
         for (int i = 0; i < keys.size(); i++) {
             if (locked.get(i).value() != null) {
                 continue;
@@ -306,7 +315,7 @@ public final class ConstraintChecker {
                 wanted.putIfAbsent(rows.prefix(next.index(), values(next.row(), positions)), next);
             }
             Cancellation.check();
-            transaction.lock(List.copyOf(wanted.keySet()), WaitPolicy.WAIT);
+            transaction.lock(List.copyOf(wanted.keySet()), RowLock.UPDATE, WaitPolicy.WAIT);
             wanted.forEach((key, each) -> {
                 if (hasTwo(KeyRange.prefix(key), transaction)) {
                     throw duplicate(each, frame);

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec.dml;
 
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
@@ -21,7 +22,7 @@ public final class DeleteOperator extends ChangeOperator {
     @Override
     void change() {
         int width = node.table().rows().table().columns().size();
-        TargetRows targets = TargetRows.of(node.input(), input, width, frame());
+        TargetRows targets = TargetRows.of(node.input(), input, width, RowLock.UPDATE, frame());
         RowWriter writer = new RowWriter(node.table(), frame());
         for (@Nullable Object[] source : targets.rows()) {
             Cancellation.step();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Locks the rows that pass, for FOR UPDATE. A row that is newer than the snapshot never passes: the
+/// Locks the rows that pass, for FOR UPDATE and its weaker forms. A row that is newer than the snapshot never passes: the
 /// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead.
 public final class LockRowsOperator implements Operator {
     private final Operator input;
@@ -61,7 +61,7 @@ public final class LockRowsOperator implements Operator {
         for (LockTarget target : node.targets()) {
             ByteSlice key =
                     (ByteSlice) Check.present(row[target.keySlot()], "inner joins keep all keys");
-            Transaction.LatestRow locked = cursor.lock(key, target.waitPolicy());
+            Transaction.LatestRow locked = cursor.lock(key, target.mode(), target.waitPolicy());
             if (locked == null) {
                 return null;
             }
@@ -77,7 +77,10 @@ public final class LockRowsOperator implements Operator {
         for (LockTarget target : node.targets()) {
             ByteSlice key = (ByteSlice) row[target.keySlot()];
             if (key != null) {
-                LockedRow locked = transaction.lock(List.of(key), target.waitPolicy()).getFirst();
+                LockedRow locked =
+                        transaction
+                                .lock(List.of(key), target.mode(), target.waitPolicy())
+                                .getFirst();
                 if (locked.skipped() || locked.value() == null) {
                     return false;
                 }

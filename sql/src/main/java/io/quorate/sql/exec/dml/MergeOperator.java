@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -122,7 +123,9 @@ public final class MergeOperator extends ChangeOperator {
         for (int from = 0; from < keys.size(); from += LOCK_BATCH_KEYS) {
             Cancellation.check();
             int to = Math.min(keys.size(), from + LOCK_BATCH_KEYS);
-            frame().context().transaction().lock(keys.subList(from, to), WaitPolicy.WAIT);
+            frame().context()
+                    .transaction()
+                    .lock(keys.subList(from, to), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
         }
     }
 

@@ -21,6 +21,7 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -204,7 +205,24 @@ final class RowWriter {
         }
         if (!oldKey.equals(newKey)) {
             transaction.delete(oldKey);
+        } else if (changesKeyColumn(oldRow, newRow)) {
+            transaction.changesKeyOf(oldKey);
         }
+    }
+
+    /// Whether a column changes that a foreign key could refer to, besides those of the row's key.
+    private boolean changesKeyColumn(@Nullable Object[] oldRow, @Nullable Object[] newRow) {
+        for (IndexDescriptor index : table.secondary()) {
+            if ((index.unique() || index.isDistinct()) && !index.isPartial()) {
+                int[] positions = table.positionsOf(index);
+                if (ConstraintChecks.differ(table, oldRow, newRow, positions)
+                        && Arrays.stream(positions)
+                                .allMatch(position -> position < table.visibleColumns().size())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// The second half: writes the keys of the new row. All first halves of a statement come before its

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
@@ -41,11 +42,11 @@ final class TargetRows implements AutoCloseable {
 
     /// The rows of a plan: read and locked, or where the plan names one key, locked and read in one
     /// step.
-    static TargetRows of(PlanNode plan, Operator input, int keySlot, Frame frame) {
+    static TargetRows of(PlanNode plan, Operator input, int keySlot, RowLock mode, Frame frame) {
         // Locking first may move the snapshot on, which the other changes of the statement share.
         ByteSlice only = frame.run().putsWritesOff() ? null : onlyKey(plan, frame);
         if (only != null) {
-            return lockFirst((PlanNode.IndexScan) plan, only, keySlot, frame);
+            return lockFirst((PlanNode.IndexScan) plan, only, keySlot, mode, frame);
         }
         boolean comesOnce =
                 plan instanceof PlanNode.TableScan || plan instanceof PlanNode.IndexScan;
@@ -53,7 +54,7 @@ final class TargetRows implements AutoCloseable {
                         && frame.context().transaction().isOptimistic()
                         && !frame.run().putsWritesOff()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
-                : read(input, keySlot, frame);
+                : read(input, keySlot, mode, frame);
     }
 
     /// The key of the only row that can be meant; null where that takes a look at the table.
@@ -70,9 +71,9 @@ final class TargetRows implements AutoCloseable {
     }
 
     private static TargetRows lockFirst(
-            PlanNode.IndexScan scan, ByteSlice key, int keySlot, Frame frame) {
+            PlanNode.IndexScan scan, ByteSlice key, int keySlot, RowLock mode, Frame frame) {
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
-        ByteSlice value = frame.context().transaction().lockNewest(key);
+        ByteSlice value = frame.context().transaction().lockNewest(key, mode);
         if (value != null) {
             targets.rows.add(
                     TableScanOperator.decode(
@@ -83,7 +84,7 @@ final class TargetRows implements AutoCloseable {
 
     /// Reads and, unless the commit looks for conflicts, locks. Rows that are gone by the time they are
     /// locked are left out, and those that another change of the same statement was faster to write.
-    static TargetRows read(Operator input, int keySlot, Frame frame) {
+    static TargetRows read(Operator input, int keySlot, RowLock mode, Frame frame) {
         HeldRows found = frame.run().hold(input);
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         Set<ByteSlice> seen = new HashSet<>();
@@ -96,16 +97,16 @@ final class TargetRows implements AutoCloseable {
                 batch.add(row);
             }
             if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS) {
-                targets.lock(batch, frame);
+                targets.lock(batch, mode, frame);
                 batch.clear();
             }
         }
-        targets.lock(batch, frame);
+        targets.lock(batch, mode, frame);
         found.close();
         return targets;
     }
 
-    private void lock(List<@Nullable Object[]> batch, Frame frame) {
+    private void lock(List<@Nullable Object[]> batch, RowLock mode, Frame frame) {
         if (batch.isEmpty()) {
             return;
         }
@@ -118,7 +119,7 @@ final class TargetRows implements AutoCloseable {
         for (@Nullable Object[] row : batch) {
             keys.add(keyOf(row));
         }
-        List<LockedRow> locked = frame.context().transaction().lock(keys, WaitPolicy.WAIT);
+        List<LockedRow> locked = frame.context().transaction().lock(keys, mode, WaitPolicy.WAIT);
         for (int i = 0; i < batch.size(); i++) {
             if (locked.get(i).value() != null) {
                 rows.add(batch.get(i));

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.dml;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
@@ -32,7 +33,8 @@ public final class UpdateOperator extends ChangeOperator {
     @Override
     void change() {
         int width = node.table().rows().table().columns().size();
-        TargetRows targets = TargetRows.of(node.input(), input, width, frame());
+        TargetRows targets =
+                TargetRows.of(node.input(), input, width, RowLock.NO_KEY_UPDATE, frame());
         RowWriter writer = new RowWriter(node.table(), frame());
         // Each the source row, the new row and the new key.
         HeldRows changes = frame().run().workspace().holdRows();

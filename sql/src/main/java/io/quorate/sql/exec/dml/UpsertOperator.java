@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -184,7 +185,7 @@ public final class UpsertOperator extends ChangeOperator {
     private Map<ByteSlice, @Nullable ByteSlice> lock(List<ByteSlice> keys) {
         Map<ByteSlice, @Nullable ByteSlice> values = new HashMap<>();
         if (!keys.isEmpty()) {
-            List<LockedRow> locked = transaction.lock(keys, WaitPolicy.WAIT);
+            List<LockedRow> locked = transaction.lock(keys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
             for (int i = 0; i < keys.size(); i++) {
                 values.put(keys.get(i), locked.get(i).value());
             }

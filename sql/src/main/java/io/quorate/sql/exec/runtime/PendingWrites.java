@@ -3,6 +3,7 @@ package io.quorate.sql.exec.runtime;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
@@ -126,6 +127,26 @@ final class PendingWrites implements Transaction {
     @Override
     public List<LockedRow> lock(List<ByteSlice> wanted, WaitPolicy wait) {
         return transaction.lock(wanted, wait);
+    }
+
+    @Override
+    public List<LockedRow> lock(List<ByteSlice> wanted, RowLock mode, WaitPolicy wait) {
+        return transaction.lock(wanted, mode, wait);
+    }
+
+    @Override
+    public @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
+        return transaction.lockNewest(key, mode);
+    }
+
+    @Override
+    public void changesKeyOf(ByteSlice key) {
+        transaction.changesKeyOf(key);
+    }
+
+    @Override
+    public void countAsRead(KeyRange range) {
+        transaction.countAsRead(range);
     }
 
     @Override

@@ -70,6 +70,8 @@ final class SettingCatalog {
                 "DateStyle",
                 "ISO, MDY",
                 input -> DateStyles.accept(input.value(), input.current()));
+        // What DEFERRABLE asks for always holds: a read-only transaction cannot fail to serialize.
+        applied("default_transaction_deferrable", "off", bool());
         applied("default_transaction_isolation", "read committed", SettingCatalog::isolation);
         applied("default_transaction_read_only", "off", bool());
         applied("distributed_queries", "auto", oneOf("auto", "on", "off"));
@@ -90,6 +92,7 @@ final class SettingCatalog {
         applied("search_path", "\"$user\", public", TEXT);
         applied("statement_timeout", "0", TIMEOUT);
         applied("TimeZone", "UTC", input -> Zones.setting(input.value()));
+        applied("transaction_deferrable", "off", bool());
         applied("transaction_isolation", "read committed", SettingCatalog::isolation);
         applied("transaction_mode", "pessimistic", oneOf("pessimistic", "optimistic"));
         applied("transaction_read_only", "off", bool());
@@ -106,13 +109,13 @@ final class SettingCatalog {
         singleValue("transform_null_equals", "off", bool());
 
         alwaysDefault("check_function_bodies", "on", bool());
-        alwaysDefault("default_transaction_deferrable", "off", bool());
+
         alwaysDefault("lc_messages", "C", TEXT);
         alwaysDefault("lc_monetary", "C", SettingCatalog::locale);
         alwaysDefault("lc_numeric", "C", SettingCatalog::locale);
         alwaysDefault("lc_time", "C", SettingCatalog::locale);
         alwaysDefault("row_security", "on", bool());
-        alwaysDefault("transaction_deferrable", "off", bool());
+
         alwaysDefault("xmlbinary", "base64", oneOf("base64", "hex"));
         alwaysDefault("xmloption", "content", oneOf("content", "document"));
 
@@ -206,13 +209,9 @@ final class SettingCatalog {
 
     private static String isolation(Input input) {
         return switch (input.folded()) {
-            case "read committed", "read uncommitted", "repeatable read" -> input.folded();
-            case "serializable" ->
-                    throw new QuorateException(
-                                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                                    "isolation level SERIALIZABLE is not supported yet")
-                            .withHint(
-                                    "Use REPEATABLE READ, with SELECT FOR UPDATE where it matters.");
+            case "read committed", "read uncommitted", "repeatable read", "serializable" ->
+                    input.folded();
+
             default -> throw input.invalid();
         };
     }

@@ -287,6 +287,10 @@ public final class Settings {
             throw new QuorateException(
                     code, "SET TRANSACTION ISOLATION LEVEL must be called before any query");
         }
+        if (key.equals("transaction_deferrable")) {
+            throw new QuorateException(
+                    code, "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
+        }
         if (key.equals("transaction_read_only") && value.equals("off")) {
             throw new QuorateException(
                     code, "transaction read-write mode must be set before any query");

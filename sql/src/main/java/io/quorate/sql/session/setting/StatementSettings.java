@@ -42,9 +42,11 @@ public record StatementSettings(
                 value.apply("transaction_mode").equals("optimistic")
                         ? LockMode.OPTIMISTIC
                         : LockMode.PESSIMISTIC,
-                value.apply("transaction_isolation").equals("repeatable read")
-                        ? Isolation.REPEATABLE_READ
-                        : Isolation.READ_COMMITTED,
+                switch (value.apply("transaction_isolation")) {
+                    case "serializable" -> Isolation.SERIALIZABLE;
+                    case "repeatable read" -> Isolation.REPEATABLE_READ;
+                    default -> Isolation.READ_COMMITTED;
+                },
                 value.apply("transaction_read_only").equals("on"),
                 ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
                 SettingCatalog.STALENESS.amount(value.apply("max_staleness")));
