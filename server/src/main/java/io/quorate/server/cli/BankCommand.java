@@ -6,11 +6,15 @@ import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.PlantedFault;
 import io.quorate.tools.bank.BankCluster;
 import io.quorate.tools.bank.BankConfig;
+import io.quorate.tools.bank.BankConfig.Isolation;
+import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import io.quorate.tools.bank.BankDemo;
 import io.quorate.tools.bank.DemoNodes;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,7 +25,7 @@ import picocli.CommandLine.Spec;
 /// `quorate demo bank`: transfers, audits, kills and a verdict.
 @Command(
         name = "bank",
-        description = "Moves money between accounts, kills nodes, and checks that none is lost.",
+        description = "Moves money between accounts, disrupts nodes, and checks that none is lost.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {" 0:the books balance", " 1:they do not, or the demo could not run"})
@@ -64,6 +68,28 @@ final class BankCommand implements Callable<Integer> {
     private int killEverySeconds;
 
     @Option(
+            names = "--pause-every",
+            paramLabel = "S",
+            description = "as --kill-every, but freeze the process for five seconds",
+            defaultValue = "0")
+    private int pauseEverySeconds;
+
+    @Option(
+            names = "--partition-every",
+            paramLabel = "S",
+            description = "as --kill-every, but cut the node off from the others for five seconds",
+            defaultValue = "0")
+    private int partitionEverySeconds;
+
+    @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            description =
+                    "of the transfers: read-committed, repeatable-read or serializable (default: ${DEFAULT-VALUE})",
+            defaultValue = "read-committed")
+    private String isolation = "read-committed";
+
+    @Option(
             names = "--mode",
             paramLabel = "MODE",
             description = "optimistic, pessimistic or both (default: ${DEFAULT-VALUE})",
@@ -103,13 +129,36 @@ final class BankCommand implements Callable<Integer> {
                         data,
                         nodes,
                         seconds,
-                        killEverySeconds,
+                        outages(),
+                        isolation(),
                         modes(),
                         fault == null ? null : PlantedFault.named(fault).optionName(),
                         accounts,
                         workers);
         BankDemo demo = new BankDemo(config, new Nodes(), spec.commandLine().getOut());
         return demo.run() ? 0 : 1;
+    }
+
+    private Map<Outage, Integer> outages() {
+        Map<Outage, Integer> outages = new EnumMap<>(Outage.class);
+        outages.put(Outage.KILL, killEverySeconds);
+        outages.put(Outage.PAUSE, pauseEverySeconds);
+        outages.put(Outage.PARTITION, partitionEverySeconds);
+        outages.values().removeIf(seconds -> seconds == 0);
+        return outages;
+    }
+
+    private Isolation isolation() {
+        return switch (isolation) {
+            case "read-committed" -> Isolation.READ_COMMITTED;
+            case "repeatable-read" -> Isolation.REPEATABLE_READ;
+            case "serializable" -> Isolation.SERIALIZABLE;
+            default ->
+                    throw new IllegalStateException(
+                            "--isolation is read-committed, repeatable-read or serializable, not \""
+                                    + isolation
+                                    + "\"");
+        };
     }
 
     private List<TransactionMode> modes() {

@@ -2,6 +2,7 @@ package io.quorate.tools.bank;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What a run of the bank demo is asked to do.
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param url JDBC URL of a cluster that already runs; null to start one
 /// @param data where a cluster of the demo's own keeps its data; null for a temporary directory that
 ///     is deleted at the end
-/// @param killEverySeconds pause between a node's return and the next kill; 0 kills nothing
+/// @param outages for each kind to inflict, the seconds with all nodes up before each one
+/// @param isolation of the transfers
 /// @param modes transaction modes; the workers are dealt out evenly among them
 /// @param fault a rule that the demo's own cluster breaks on purpose, as `--break` names it
 public record BankConfig(
@@ -17,7 +19,8 @@ public record BankConfig(
         @Nullable Path data,
         int nodes,
         int seconds,
-        int killEverySeconds,
+        Map<Outage, Integer> outages,
+        Isolation isolation,
         List<TransactionMode> modes,
         @Nullable String fault,
         int accounts,
@@ -26,28 +29,60 @@ public record BankConfig(
 
     public BankConfig {
         modes = List.copyOf(modes);
+        outages = Map.copyOf(outages);
         require(nodes >= 1 && nodes <= NODES_MAX, "--nodes is 1 to " + NODES_MAX);
         require(seconds >= 1, "--seconds is at least 1");
-        require(killEverySeconds >= 0, "--kill-every is a number of seconds");
         require(accounts >= 2, "--accounts is at least 2: money moves between two");
         require(workers >= modes.size(), "--workers is at least one for each mode");
         require(
-                url == null || killEverySeconds == 0,
-                "--kill-every kills nodes that the demo started itself, so it cannot go with --url."
-                        + " Leave out --url, or kill the processes of that cluster by hand while the"
-                        + " demo runs: it goes on and judges all the same.");
-        require(
                 url == null || fault == null,
                 "--break builds nodes with a fault, so it cannot go with --url; leave out --url.");
-        require(
-                killEverySeconds == 0 || nodes >= 3,
-                "--kill-every needs --nodes 3 or more: of fewer nodes no majority is left.");
+        for (Outage outage : Outage.values()) {
+            if (outages.containsKey(outage)) {
+                require(outages.get(outage) > 0, outage.option + " is a number of seconds");
+                require(
+                        url == null,
+                        outage.option
+                                + " acts on nodes that the demo started itself, so it cannot go with --url."
+                                + " Leave out --url, or stop the processes of that cluster by hand while the"
+                                + " demo runs: it goes on and judges all the same.");
+                require(
+                        nodes >= 3,
+                        outage.option
+                                + " needs --nodes 3 or more: of fewer nodes no majority is left.");
+            }
+        }
+    }
+
+    /// Whether each node of the demo's own cluster is a process.
+    boolean hasProcesses() {
+        return !outages.isEmpty();
     }
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new IllegalStateException(otherwise);
         }
+    }
+
+    /// What the demo does to a node.
+    public enum Outage {
+        KILL("--kill-every"),
+        PAUSE("--pause-every"),
+        PARTITION("--partition-every");
+
+        private final String option;
+
+        Outage(String option) {
+            this.option = option;
+        }
+    }
+
+    /// Named as JDBC's levels.
+    public enum Isolation {
+        READ_COMMITTED,
+        REPEATABLE_READ,
+        SERIALIZABLE
     }
 
     /// How a session's transactions meet others: see `SET transaction_mode`.

@@ -83,7 +83,7 @@ public final class BankDemo {
     private Verdict runBroken(Path data, String fault) throws SQLException {
         for (int index = 0; index < config.nodes(); index++) {
             server.allowFaults(
-                    config.killEverySeconds() > 0
+                    config.hasProcesses()
                             ? NodeProcesses.directoryOf(data, index)
                             : server.embeddedDirectory(data, index));
         }
@@ -111,8 +111,13 @@ public final class BankDemo {
         if (config.url() != null) {
             return new OtherCluster(config.url());
         }
-        if (config.killEverySeconds() > 0) {
-            return new NodeProcesses(server.mainClass(), config.nodes(), data, fault);
+        if (config.hasProcesses()) {
+            return new NodeProcesses(
+                    server.mainClass(),
+                    config.nodes(),
+                    data,
+                    fault,
+                    config.outages().containsKey(BankConfig.Outage.PARTITION));
         }
         return server.embed(config.nodes(), data, fault);
     }
@@ -128,7 +133,9 @@ public final class BankDemo {
         out.flush();
         List<Pools> pools = new ArrayList<>();
         int clients = config.workers() + AUDITORS;
-        config.modes().forEach(mode -> pools.add(new Pools(cluster.urls(), mode, clients)));
+        config.modes()
+                .forEach(mode ->
+                        pools.add(new Pools(cluster.urls(), mode, config.isolation(), clients)));
         try {
             runThreads(cluster, pools);
             return judge(cluster, pools.getFirst());
@@ -149,10 +156,11 @@ public final class BankDemo {
             threads.add(start("auditor-" + auditor, auditor(pools.getFirst())));
         }
         threads.add(start("live-line", new LiveLine(out, cluster.urls(), tally, shown, clock)));
-        if (cluster instanceof NodeProcesses nodes && config.killEverySeconds() > 0) {
-            KillSchedule kills =
-                    new KillSchedule(nodes, config.killEverySeconds(), log, tally, clock);
-            threads.add(start("kills", kills));
+        if (cluster instanceof NodeProcesses nodes) {
+            threads.add(
+                    start(
+                            "outages",
+                            new FaultSchedule(nodes, config.outages(), log, tally, clock)));
         }
         awaitEnd(cluster);
         clock.end();

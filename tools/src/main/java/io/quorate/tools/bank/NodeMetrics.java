@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,9 @@ import org.slf4j.LoggerFactory;
 /// begins again at zero.
 final class NodeMetrics implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeMetrics.class);
+
+    /// A frozen node must not hold up the line of each second.
+    private static final int PATIENCE_MILLIS = 500;
 
     private final String url;
     private @Nullable Connection connection;
@@ -48,8 +52,11 @@ final class NodeMetrics implements AutoCloseable {
     private Map<String, Long> read() throws SQLException {
         Connection open = connection;
         if (open == null) {
-            open = DriverManager.getConnection(url);
+            Properties impatient = new Properties();
+            impatient.setProperty("loginTimeout", Double.toString(PATIENCE_MILLIS / 1e3));
+            open = DriverManager.getConnection(url, impatient);
             connection = open;
+            open.setNetworkTimeout(Runnable::run, PATIENCE_MILLIS);
         }
         Map<String, Long> counters = new HashMap<>();
         try (Statement statement = open.createStatement();

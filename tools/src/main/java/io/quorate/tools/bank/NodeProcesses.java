@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +32,11 @@ public final class NodeProcesses implements BankCluster {
     private final @Nullable String fault;
     private final List<Integer> peerPorts;
     private final List<Integer> pgPorts;
+
+    /// Where the nodes reach each other: the relays' ports if there are relays.
+    private final List<Integer> advertisedPorts;
+
+    private final @Nullable PeerRelays relays;
     private final Set<Integer> killed = ConcurrentHashMap.newKeySet();
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private final Thread onExit = Thread.ofPlatform().name("end-nodes").unstarted(this::endAll);
@@ -39,14 +45,22 @@ public final class NodeProcesses implements BankCluster {
     ///
     /// @param mainClass the class whose `node` command runs a node
     public NodeProcesses(String mainClass, int count, Path data, @Nullable String fault) {
+        this(mainClass, count, data, fault, false);
+    }
+
+    /// @param isRelayed whether the nodes talk through relays, so that one can be [isolated][#isolate]
+    NodeProcesses(
+            String mainClass, int count, Path data, @Nullable String fault, boolean isRelayed) {
         this.mainClass = mainClass;
         this.data = data;
         this.fault = fault;
         try {
             Files.createDirectories(data);
-            List<Integer> ports = FreePorts.take(2 * count);
+            List<Integer> ports = FreePorts.take((isRelayed ? 3 : 2) * count);
             peerPorts = ports.subList(0, count);
             pgPorts = ports.subList(count, 2 * count);
+            advertisedPorts = isRelayed ? ports.subList(2 * count, 3 * count) : peerPorts;
+            relays = isRelayed ? new PeerRelays(advertisedPorts, peerPorts) : null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -105,6 +119,38 @@ public final class NodeProcesses implements BankCluster {
         killed.remove(index);
     }
 
+    /// Freezes a node's process, as a long garbage collection or a suspended machine would.
+    void pause(int index) {
+        signal(index, "STOP");
+    }
+
+    void resume(int index) {
+        signal(index, "CONT");
+    }
+
+    /// Cuts a node off from the other nodes, but not from clients.
+    void isolate(int index) {
+        Objects.requireNonNull(relays, "only relayed nodes can be isolated").isolate(index + 1);
+    }
+
+    void heal() {
+        Objects.requireNonNull(relays, "only relayed nodes can be isolated").heal();
+    }
+
+    /// Java sends only TERM and KILL.
+    private void signal(int index, String name) {
+        String command = "kill -s " + name + " " + processes.get(index).pid();
+        try {
+            Process shell = new ProcessBuilder("sh", "-c", command).inheritIO().start();
+            awaitEnd(shell);
+            if (shell.exitValue() != 0) {
+                throw new IllegalStateException(command + " failed");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /// Waits until the node answers SQL.
     public void awaitReady(int index) {
         try {
@@ -124,6 +170,9 @@ public final class NodeProcesses implements BankCluster {
     @Override
     public void close() {
         endAll();
+        if (relays != null) {
+            relays.close();
+        }
         try {
             Runtime.getRuntime().removeShutdownHook(onExit);
         } catch (IllegalStateException alreadyEnding) {
@@ -169,7 +218,8 @@ public final class NodeProcesses implements BankCluster {
         int id = index + 1;
         String peers =
                 IntStream.range(0, peerPorts.size())
-                        .mapToObj(i -> (i + 1) + "=" + JdbcUrls.LOOPBACK + ":" + peerPorts.get(i))
+                        .mapToObj(i ->
+                                (i + 1) + "=" + JdbcUrls.LOOPBACK + ":" + advertisedPorts.get(i))
                         .collect(Collectors.joining(","));
         List<String> arguments = new ArrayList<>(List.of("node", "--id", String.valueOf(id)));
         arguments.addAll(List.of("--data", directoryOf(index).toString()));

@@ -2,6 +2,7 @@ package io.quorate.tools.bank;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.tools.bank.BankConfig.Isolation;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,16 +22,17 @@ final class Pools implements AutoCloseable {
     private final AtomicLongArray avoidUntilNanos;
 
     /// @param clients how many threads ask for connections at the same time
-    Pools(List<String> urls, TransactionMode mode, int clients) {
+    Pools(List<String> urls, TransactionMode mode, Isolation isolation, int clients) {
         long now = System.nanoTime();
         avoidUntilNanos = new AtomicLongArray(urls.size());
         for (int node = 0; node < urls.size(); node++) {
-            pools.add(open(urls.get(node), mode, clients));
+            pools.add(open(urls.get(node), mode, isolation, clients));
             avoidUntilNanos.set(node, now);
         }
     }
 
-    private static HikariDataSource open(String url, TransactionMode mode, int clients) {
+    private static HikariDataSource open(
+            String url, TransactionMode mode, Isolation isolation, int clients) {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
         config.setMaximumPoolSize(clients);
@@ -38,6 +40,7 @@ final class Pools implements AutoCloseable {
         config.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
         config.setInitializationFailTimeout(-1);
         config.setConnectionInitSql("SET transaction_mode = '" + mode.setting() + "'");
+        config.setTransactionIsolation("TRANSACTION_" + isolation.name());
         config.setIsolateInternalQueries(true);
         config.setAutoCommit(false);
         return new HikariDataSource(config);

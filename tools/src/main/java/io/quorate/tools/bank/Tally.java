@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.bank.BankConfig.Outage;
 import java.util.concurrent.atomic.LongAdder;
 
 /// What the threads of a run count.
@@ -17,5 +18,15 @@ final class Tally {
 
     final LongAdder unknownOutcomes = new LongAdder();
     final LongAdder audits = new LongAdder();
-    final LongAdder kills = new LongAdder();
+    private final LongAdder kills = new LongAdder();
+    private final LongAdder pauses = new LongAdder();
+    private final LongAdder partitions = new LongAdder();
+
+    LongAdder of(Outage outage) {
+        return switch (outage) {
+            case KILL -> kills;
+            case PAUSE -> pauses;
+            case PARTITION -> partitions;
+        };
+    }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.TransferLog.Fate;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -76,11 +77,13 @@ final class Verdict {
     void print(PrintWriter out, Tally tally, TransferLog log) {
         out.println();
         out.printf(
-                "%d transfers, %d audits, %d kills; %d retries, of which %d by conflicts and %d by"
+                "%d transfers, %d audits, %d kills%s%s; %d retries, of which %d by conflicts and %d by"
                         + " lost connections%n",
                 tally.transfers.sum(),
                 tally.audits.sum(),
-                tally.kills.sum(),
+                tally.of(Outage.KILL).sum(),
+                ifAny(tally.of(Outage.PAUSE).sum(), "pauses"),
+                ifAny(tally.of(Outage.PARTITION).sum(), "partitions"),
                 tally.retries.sum(),
                 tally.conflicts.sum(),
                 tally.connectionFailures.sum());
@@ -96,5 +99,9 @@ final class Verdict {
         }
         out.printf("%n%s%n", holds() ? "The books balance." : "THE BOOKS DO NOT BALANCE.");
         out.flush();
+    }
+
+    private static String ifAny(long count, String what) {
+        return count == 0 ? "" : ", " + count + " " + what;
     }
 }

@@ -35,6 +35,23 @@ final class BankDemoTest {
         assertThat(status).isEqualTo(BOOKS_BALANCE);
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void booksBalanceAtSerializableUnderPausesAndPartitions() {
+        int status =
+                bank(
+                        "--seconds",
+                        "120",
+                        "--isolation",
+                        "serializable",
+                        "--pause-every",
+                        "4",
+                        "--partition-every",
+                        "5");
+        assertThat(status).isEqualTo(BOOKS_BALANCE);
+        assertThat(output.toString()).contains(" pauses", " partitions");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"read-latest", "no-lock-check", "lost-secondary"})
     void brokenRuleIsNoticed(String fault) {
