@@ -4,17 +4,17 @@ package io.quorate.sql.lock.model;
 /// [#SHARE] and [#EXCLUSIVE]. The ordinals are sent between nodes.
 public enum TableLockMode {
     /// What a query takes: as [#ACCESS_SHARE], but compatible with [#ALTER].
-    READ("AccessShareLock", "........X."),
-    ACCESS_SHARE("AccessShareLock", "........XX"),
-    ROW_SHARE("RowShareLock", ".......XXX"),
-    ROW_EXCLUSIVE("RowExclusiveLock", ".....XXXXX"),
-    SHARE_UPDATE_EXCLUSIVE("ShareUpdateExclusiveLock", "....XXXXXX"),
-    SHARE("ShareLock", "...XX.XXXX"),
-    SHARE_ROW_EXCLUSIVE("ShareRowExclusiveLock", "...XXXXXXX"),
-    EXCLUSIVE("ExclusiveLock", "..XXXXXXXX"),
-    ACCESS_EXCLUSIVE("AccessExclusiveLock", "XXXXXXXXXX"),
+    READ("AccessShareLock", "........#."),
+    ACCESS_SHARE("AccessShareLock", "........##"),
+    ROW_SHARE("RowShareLock", ".......###"),
+    ROW_EXCLUSIVE("RowExclusiveLock", ".....#####"),
+    SHARE_UPDATE_EXCLUSIVE("ShareUpdateExclusiveLock", "....######"),
+    SHARE("ShareLock", "...##.####"),
+    SHARE_ROW_EXCLUSIVE("ShareRowExclusiveLock", "...#######"),
+    EXCLUSIVE("ExclusiveLock", "..########"),
+    ACCESS_EXCLUSIVE("AccessExclusiveLock", "##########"),
     /// What a schema change takes: as [#ACCESS_EXCLUSIVE], but compatible with [#READ].
-    ALTER("AccessExclusiveLock", ".XXXXXXXXX");
+    ALTER("AccessExclusiveLock", ".#########");
 
     /// The bits of the modes that [#isWeak].
     public static final int WEAK = 0b1111;
@@ -27,7 +27,7 @@ public enum TableLockMode {
         this.label = label;
         int bits = 0;
         for (int i = 0; i < row.length(); i++) {
-            bits |= row.charAt(i) == 'X' ? 1 << i : 0;
+            bits |= row.charAt(i) == '#' ? 1 << i : 0;
         }
         this.conflicts = bits;
     }

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Client;
 import io.quorate.txn.api.GarbageConfig;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,11 +56,16 @@ public final class Engines {
     }
 
     public SqlConversation converse(Cluster.Node node, String database) {
+        return converse(node, database, Client.LOCAL);
+    }
+
+    public SqlConversation converse(Cluster.Node node, String database, Client client) {
         QuorateSql engine =
                 Check.present(engines.get(node.id()), "a node that is used has an engine");
         while (true) {
             try {
-                return new SqlConversation(engine.open(QuorateSql.SUPERUSER, database, Map.of()));
+                return new SqlConversation(
+                        engine.open(QuorateSql.SUPERUSER, database, Map.of(), client));
             } catch (QuorateException refused) {
                 Statements.checkAborted(refused);
                 node.env().tasks().sleepNanos(PAUSE_NANOS);

@@ -1,0 +1,187 @@
+package io.quorate.tests.sim.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Client;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.SqlConversation;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Three simulated nodes, whose sessions a test drives step by step.
+final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
+    final SimWorld world;
+    final Engines engines = new Engines();
+    final Cluster cluster;
+    private final Map<NodeId, Env> lives = new TreeMap<>();
+
+    SimulatedDatabase(long seed) {
+        world = new SimWorld(seed);
+        cluster = new Cluster(world, this::started);
+        awaitOpen();
+    }
+
+    private void started(Cluster.Node node) {
+        engines.start(node);
+        lives.put(node.env().node(), machine(node.env().node()).env());
+    }
+
+    /// Whether the node is up and has its SQL engine.
+    boolean isServing(NodeId node) {
+        return machine(node).up() && machine(node).env() == lives.get(node);
+    }
+
+    void awaitOpen() {
+        assertThat(
+                        world.runUntil(
+                                () -> Cluster.NODES.stream().allMatch(this::isServing),
+                                Duration.ofMinutes(1)))
+                .isTrue();
+    }
+
+    @Override
+    public boolean isQuorate() {
+        return true;
+    }
+
+    @Override
+    public Session connect(int number) {
+        return connect(Cluster.NODES.get(number % Cluster.NODES.size()));
+    }
+
+    Session connect(NodeId node) {
+        return connect(node, QuorateSql.DATABASE);
+    }
+
+    Session connect(NodeId node, String database) {
+        return new Session(cluster.node(node), database);
+    }
+
+    /// The node that hosts the locks.
+    NodeId host() {
+        Cluster.Node any = cluster.node(Cluster.NODES.getFirst());
+        world.run(any.env(), () -> any.tso().oracle().next());
+        return any.tso().leader();
+    }
+
+    List<NodeId> others(NodeId node) {
+        return Cluster.NODES.stream().filter(each -> !each.equals(node)).toList();
+    }
+
+    SimMachine machine(NodeId node) {
+        return world.machine(node);
+    }
+
+    void isolate(NodeId node) {
+        world.network().partition(List.of(node), others(node));
+    }
+
+    long metric(NodeId node, String name) {
+        return cluster.node(node).env().metrics().snapshot().getOrDefault(name, 0L);
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+
+    /// Runs statements on the calling thread, and answers as a [Interleaving.Connection].
+    static String execute(SqlConversation sql, String statements) {
+        try {
+            List<Object[]> rows = List.of();
+            for (String statement : statements.split("; ", -1)) {
+                rows = sql.execute(statement);
+            }
+            return rows.stream()
+                    .map(row ->
+                            Arrays.stream(row)
+                                    .map(SimulatedDatabase::text)
+                                    .collect(Collectors.joining("|")))
+                    .collect(Collectors.joining(", "));
+        } catch (QuorateException error) {
+            return "ERROR " + error.code().sqlState();
+        }
+    }
+
+    private static String text(@Nullable Object value) {
+        return switch (value) {
+            case null -> "NULL";
+            case Boolean truth -> truth ? "t" : "f";
+            default -> value.toString();
+        };
+    }
+
+    /// A client that notes when the server ends its connection.
+    static final class Watcher implements Client {
+        volatile boolean isDisconnected;
+
+        @Override
+        public @Nullable InetSocketAddress address() {
+            return null;
+        }
+
+        @Override
+        public void disconnect() {
+            isDisconnected = true;
+        }
+    }
+
+    final class Session implements Interleaving.Connection {
+        final Watcher client = new Watcher();
+        private final Env env;
+        private final SqlConversation sql;
+        private Promise<String> answer = Promise.completed("");
+
+        private Session(Cluster.Node node, String database) {
+            env = node.env();
+            sql = world.call(env, () -> engines.converse(node, database, client));
+        }
+
+        @Override
+        public void send(String statements) {
+            assertThat(answer.isDone()).as("the connection is free for %s", statements).isTrue();
+            Promise<String> next = new Promise<>();
+            answer = next;
+            env.tasks().start("statements", () -> next.complete(execute(sql, statements)));
+        }
+
+        @Override
+        public boolean isDone() {
+            return endsWithin(Duration.ofMillis(40));
+        }
+
+        boolean endsWithin(Duration time) {
+            return world.runUntil(answer::isDone, time);
+        }
+
+        @Override
+        public String answer() {
+            assertThat(endsWithin(Duration.ofSeconds(30))).as("the statement ends").isTrue();
+            return answer.peek();
+        }
+
+        void run(String statements) {
+            assertThat(ask(statements)).as(statements).doesNotStartWith("ERROR");
+        }
+
+        @Override
+        public void close() {
+            answer();
+            world.run(env, sql::close);
+        }
+    }
+}
