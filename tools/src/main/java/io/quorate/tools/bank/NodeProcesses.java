@@ -49,7 +49,7 @@ public final class NodeProcesses implements BankCluster {
     }
 
     /// @param isRelayed whether the nodes talk through relays, so that one can be [isolated][#isolate]
-    NodeProcesses(
+    public NodeProcesses(
             String mainClass, int count, Path data, @Nullable String fault, boolean isRelayed) {
         this.mainClass = mainClass;
         this.data = data;
@@ -120,20 +120,20 @@ public final class NodeProcesses implements BankCluster {
     }
 
     /// Freezes a node's process, as a long garbage collection or a suspended machine would.
-    void pause(int index) {
+    public void pause(int index) {
         signal(index, "STOP");
     }
 
-    void resume(int index) {
+    public void resume(int index) {
         signal(index, "CONT");
     }
 
     /// Cuts a node off from the other nodes, but not from clients.
-    void isolate(int index) {
+    public void isolate(int index) {
         Objects.requireNonNull(relays, "only relayed nodes can be isolated").isolate(index + 1);
     }
 
-    void heal() {
+    public void heal() {
         Objects.requireNonNull(relays, "only relayed nodes can be isolated").heal();
     }
 

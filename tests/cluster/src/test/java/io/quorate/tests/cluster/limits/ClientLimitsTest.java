@@ -310,9 +310,10 @@ final class ClientLimitsTest {
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void writesLocksAndDeferredChecks() throws IOException {
         RawClient client = connect();
+        ok(client.query("CREATE TABLE keys (k text PRIMARY KEY)"));
         refused(
                 client.query(
-                        "INSERT INTO t SELECT -i, repeat('x', 100000) FROM generate_series(1, 10000) i"),
+                        "INSERT INTO keys SELECT i || repeat('x', 2000) FROM generate_series(1, 150000) i"),
                 "54000",
                 "write memory");
         ok(
@@ -327,7 +328,7 @@ final class ClientLimitsTest {
                                         + ", array_fill(1000, ARRAY[100000]))"),
                 "5",
                 "deferred constraint checks");
-        ok(client.query("ROLLBACK; CREATE TABLE keys (k text PRIMARY KEY)"));
+        ok(client.query("ROLLBACK"));
         ok(
                 client.query(
                         "INSERT INTO keys SELECT i || repeat('x', 2000) FROM generate_series(1, 5000) i"));

@@ -1,0 +1,45 @@
+package io.quorate.tests.cluster.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.cli.QuorateCommand;
+import io.quorate.tools.bank.NodeProcesses;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A transaction of twice the heap, on a node process with 512 MiB.
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+final class LargeTransactionTest {
+    private static final int ROWS = 1 << 18;
+    private static final int ROW_BYTES = 4 << 10;
+
+    @Test
+    void aGibibyteCommits(@TempDir Path data) throws SQLException {
+        try (NodeProcesses node = new NodeProcesses(QuorateCommand.class.getName(), 1, data, null);
+                Connection connection = DriverManager.getConnection(node.urls().getFirst());
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE big (id int PRIMARY KEY, body text)");
+            connection.setAutoCommit(false);
+            statement.execute(
+                    "INSERT INTO big SELECT i, repeat(md5(i::text), %d) FROM generate_series(1, %d) i"
+                            .formatted(ROW_BYTES / 32, ROWS));
+            connection.commit();
+            try (ResultSet rows =
+                    statement.executeQuery(
+                            "SELECT count(*) FROM big WHERE body = repeat(md5(id::text), %d)"
+                                    .formatted(ROW_BYTES / 32))) {
+                assertThat(rows.next()).isTrue();
+                assertThat(rows.getInt(1)).isEqualTo(ROWS);
+            }
+            assertThat(node.directoryOf(0).resolve("temporary")).isEmptyDirectory();
+            assertThat(node.said(0)).doesNotContain("OutOfMemoryError", "ERROR");
+        }
+    }
+}
