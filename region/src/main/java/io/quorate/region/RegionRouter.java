@@ -166,6 +166,13 @@ public final class RegionRouter implements RegionClient {
         }
     }
 
+    @Override
+    public void splitAhead(ByteSlice key) {
+        if (preSplitter != null) {
+            new RegionLeaders(env, this).split(List.of(key));
+        }
+    }
+
     private RegionLocation find(ByteSlice key) {
         Retries retries = new Retries(env, FIND_NANOS);
         do {
@@ -310,6 +317,7 @@ public final class RegionRouter implements RegionClient {
             RegionRequest toSend = request.apply(new RegionHeader(region.id(), region.epoch()));
             bringsData =
                     toSend instanceof RegionRequest.Prewrite
+                            || toSend instanceof RegionRequest.Ingest
                             || toSend instanceof RegionRequest.PessimisticLock;
             commitsAtOnce =
                     toSend instanceof RegionRequest.Prewrite prewrite && prewrite.computesCommit();

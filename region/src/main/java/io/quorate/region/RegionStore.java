@@ -267,12 +267,13 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (replica == null) {
             return absent(request.header().region());
         }
-        if (request instanceof RegionRequest.Prewrite prewrite && replica.isLeading()) {
+        if ((request instanceof RegionRequest.Prewrite || request instanceof RegionRequest.Ingest)
+                && replica.isLeading()) {
             RegionError refusal = monitor.refusal();
             if (refusal != null) {
                 return refusal;
             }
-            if (!throttle.admit(prewrite, replica.descriptor().replicas())) {
+            if (!throttle.admit(request, replica.descriptor().replicas())) {
                 return new RegionError.ServerBusy("writes are slowed down for compaction");
             }
         }

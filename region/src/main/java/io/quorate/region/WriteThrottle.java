@@ -66,8 +66,8 @@ final class WriteThrottle {
         }
     }
 
-    /// Waits for the prewrite's turn. False, at once, if too many are waiting.
-    boolean admit(RegionRequest.Prewrite prewrite, List<NodeId> replicas) {
+    /// Waits for the request's turn. False, at once, if too many are waiting.
+    boolean admit(RegionRequest request, List<NodeId> replicas) {
         double backlog = own.getAsDouble();
         if (!peers.isEmpty()) {
             for (NodeId replica : replicas) {
@@ -79,9 +79,15 @@ final class WriteThrottle {
             return true;
         }
         long bytes =
-                prewrite.mutations().stream()
-                        .mapToLong(each -> (long) each.key().length() + each.value().length())
-                        .sum();
+                switch (request) {
+                    case RegionRequest.Prewrite prewrite ->
+                            prewrite.mutations().stream()
+                                    .mapToLong(each ->
+                                            (long) each.key().length() + each.value().length())
+                                    .sum();
+                    case RegionRequest.Ingest ingest -> ingest.page().bytes().length();
+                    default -> 0;
+                };
         long nanos =
                 (long)
                         (bytes

@@ -87,7 +87,7 @@ final class PercolatorTransaction implements Transaction {
 
     private int statementMark;
 
-    /// Whether a lock was raised to a version that is newer than every timestamp we drew.
+    /// Whether it locked, or [depends on][#dependOn], a version that may be newer than every timestamp we drew.
     private boolean lockedAhead;
 
     private volatile boolean ended;
@@ -621,6 +621,12 @@ final class PercolatorTransaction implements Transaction {
         statementMark = Math.min(statementMark, target.writes());
         // The client has seen those rows, and no lock protects them any more.
         locks.rollbackTo(target.locks(), startedAt(), this::countAsRead);
+    }
+
+    @Override
+    public void dependOn(Timestamp commit) {
+        Timestamp started = startedAt();
+        lockedAhead |= started != null && commit.isAfter(started);
     }
 
     @Override

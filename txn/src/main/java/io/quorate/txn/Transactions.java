@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.StaleSnapshot;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.DetectorHost;
@@ -24,6 +25,7 @@ import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
+import io.quorate.txn.read.VersionReader;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +120,11 @@ public final class Transactions implements TransactionManager {
                 : new Stale(
                         PercolatorTransaction.stale(snapshot.timestamp(), services),
                         snapshot.lagNanos());
+    }
+
+    @Override
+    public VersionQuery.Result export(VersionQuery query) {
+        return new VersionReader(services.calls(), services.resolver()).read(query);
     }
 
     @Override

@@ -60,6 +60,9 @@ public interface RegionClient {
     /// @param bytes about their size
     default void prepareCommit(List<Mutation> mutations, long bytes) {}
 
+    /// Tries to begin a region at a key, as an automatic split would. Failing to split is no error.
+    default void splitAhead(ByteSlice key) {}
+
     /// What came of a request after all retries.
     sealed interface SendResult {
         record Answered(RegionReply.Answer answer) implements SendResult {}

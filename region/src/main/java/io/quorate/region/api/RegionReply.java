@@ -29,6 +29,9 @@ public sealed interface RegionReply permits RegionError, RegionReply.Answer {
     record ProgramResult(@Nullable KeyError error, ByteSlice result, @Nullable ByteSlice resumeAt)
             implements Answer {}
 
+    /// With an error, the page is empty and the rest is the whole query.
+    record Exported(@Nullable KeyError error, VersionQuery.Result result) implements Answer {}
+
     /// `committedAt` is set after one-phase commits only.
     record Prewritten(
             @Nullable KeyError error, Timestamp minCommit, @Nullable Timestamp committedAt)

@@ -259,6 +259,20 @@ public sealed interface RegionRequest {
     /// [RegionReply.Collected].
     record Destroy(RegionHeader header, KeyRange range) implements RegionRequest {}
 
+    /// Reads the first page of versions for a backup; the range must start in this region. Locks stand in the way as for a
+    /// [Scan] at the query's `until`, and it is refused if versions after `since` may be gone. Answered by
+    /// [RegionReply.Exported].
+    record Export(RegionHeader header, VersionQuery query, List<Timestamp> resolved)
+            implements RegionRequest {}
+
+    /// Stores values as committed just after `start`, without locks. For a restore, whose keys nobody else reads or writes.
+    /// Repeating it changes nothing. Answered by [RegionReply.Done].
+    ///
+    /// @param page not empty, each key once, without deletions
+    /// @param sent a recent timestamp; once the safe point has passed it, the request gets KeyError.TooOld
+    record Ingest(RegionHeader header, VersionPage page, Timestamp start, Timestamp sent)
+            implements RegionRequest {}
+
     /// Cuts the region at keys in ascending order; the first part keeps the id. `newRegions` are the
     /// ids of the other parts. Answered by [RegionReply.Split].
     record Split(RegionHeader header, List<ByteSlice> at, List<RegionId> newRegions)

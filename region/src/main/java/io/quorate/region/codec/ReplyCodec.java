@@ -9,6 +9,7 @@ import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.api.VersionQuery;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class ReplyCodec implements Codec<RegionReply> {
     private static final int PROGRAM_RESULT = 10;
     private static final int RESOLVED = 11;
     private static final int VALIDATED = 12;
+    private static final int EXPORTED = 13;
     private static final int NOT_LEADER = 32;
     private static final int EPOCH_NOT_MATCH = 33;
     private static final int REGION_NOT_FOUND = 34;
@@ -74,6 +76,7 @@ final class ReplyCodec implements Codec<RegionReply> {
                     case RegionReply.Collected _ -> COLLECTED;
                     case RegionReply.ProgramResult _ -> PROGRAM_RESULT;
                     case RegionReply.Resolved _ -> RESOLVED;
+                    case RegionReply.Exported _ -> EXPORTED;
                     case RegionReply.Validated _ -> VALIDATED;
                 });
         RegionCodecs.putOptional(answer.error(), out, KeyErrorCodec::put);
@@ -111,6 +114,7 @@ final class ReplyCodec implements Codec<RegionReply> {
                 RegionCodecs.putTime(collected.collected(), out);
                 RegionCodecs.putOptional(collected.end(), out, RegionCodecs::putBytes);
             }
+            case RegionReply.Exported exported -> exported.result().write(out);
             case RegionReply.Resolved resolved -> {
                 out.putVarLong(resolved.settled());
                 RegionCodecs.putOptional(resolved.resumeAt(), out, RegionCodecs::putBytes);
@@ -160,6 +164,7 @@ final class ReplyCodec implements Codec<RegionReply> {
                             in.getVarLong(),
                             RegionCodecs.getTime(in),
                             RegionCodecs.getOptional(in, RegionCodecs::getBytes));
+            case EXPORTED -> new RegionReply.Exported(error, VersionQuery.Result.read(in));
             case RESOLVED ->
                     new RegionReply.Resolved(
                             error,

@@ -10,6 +10,8 @@ import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.region.mvcc.LockCodes;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
@@ -44,6 +46,8 @@ final class RequestCodec implements Codec<RegionRequest> {
 
     private static final int VALIDATE = 24;
     private static final int CHECK_SECONDARY_LOCKS = 25;
+    private static final int EXPORT = 26;
+    private static final int INGEST = 27;
 
     @Override
     public void write(RegionRequest request, ByteWriter out) {
@@ -99,6 +103,15 @@ final class RequestCodec implements Codec<RegionRequest> {
                 RegionCodecs.putList(resolve.keys(), out, RegionCodecs::putBytes);
                 RegionCodecs.putTime(resolve.start(), out);
                 RegionCodecs.putOptional(resolve.commit(), out, RegionCodecs::putTime);
+            }
+            case RegionRequest.Export export -> {
+                export.query().write(out);
+                RegionCodecs.putList(export.resolved(), out, RegionCodecs::putTime);
+            }
+            case RegionRequest.Ingest ingest -> {
+                out.putBytes(ingest.page().bytes());
+                RegionCodecs.putTime(ingest.start(), out);
+                RegionCodecs.putTime(ingest.sent(), out);
             }
             case RegionRequest.ResolveRange resolve -> {
                 RegionCodecs.putRange(resolve.range(), out);
@@ -199,6 +212,17 @@ final class RequestCodec implements Codec<RegionRequest> {
                     new RegionRequest.Collect(header, RegionCodecs.getTime(in), in.getBoolean());
             case DESTROY -> new RegionRequest.Destroy(header, RegionCodecs.getRange(in));
             case RUN_PROGRAM -> getRunProgram(header, in, committed);
+            case EXPORT ->
+                    new RegionRequest.Export(
+                            header,
+                            VersionQuery.read(in),
+                            RegionCodecs.getList(in, RegionCodecs::getTime));
+            case INGEST ->
+                    new RegionRequest.Ingest(
+                            header,
+                            new VersionPage(in.getBytes()),
+                            RegionCodecs.getTime(in),
+                            RegionCodecs.getTime(in));
             case RESOLVE_RANGE ->
                     new RegionRequest.ResolveRange(
                             header,
@@ -249,6 +273,8 @@ final class RequestCodec implements Codec<RegionRequest> {
             case RegionRequest.Destroy _ -> DESTROY;
             case RegionRequest.RunProgram _ -> RUN_PROGRAM;
             case RegionRequest.ResolveRange _ -> RESOLVE_RANGE;
+            case RegionRequest.Export _ -> EXPORT;
+            case RegionRequest.Ingest _ -> INGEST;
         };
     }
 

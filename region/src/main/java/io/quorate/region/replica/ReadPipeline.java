@@ -17,6 +17,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.region.known.CachedRows;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.mvcc.LockRecord;
@@ -25,6 +26,7 @@ import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.SpanCheck;
+import io.quorate.region.mvcc.VersionScan;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -264,6 +266,30 @@ final class ReadPipeline {
     /// What a read raises the newest read timestamp to, which is its own unless a test disabled the rule.
     private Timestamp raised(Timestamp read, RegionFaults.Rule rule) {
         return context.faults().keeps(rule) ? read : Timestamp.ZERO;
+    }
+
+    /// Reads versions in what of the range lies in this region; its beginning must lie here.
+    RegionReply export(RegionRequest.Export request, Deadline deadline) {
+        VersionQuery query = request.query();
+        return read(
+                request.header(),
+                query.until(),
+                () -> guard.obstacle(query.range(), query.until()),
+                deadline,
+                snapshot -> {
+                    Timestamp collected = machine.retention().collected();
+                    if (query.since().isBefore(collected)) {
+                        return new RegionError.Forgotten(collected);
+                    }
+                    KeyRange here = here(query.range(), false);
+                    return here == null
+                            ? new RegionError.KeyNotInRegion(machine.descriptor())
+                            : VersionScan.scan(
+                                    snapshot,
+                                    query,
+                                    here,
+                                    view(query.until(), request.resolved(), List.of()));
+                });
     }
 
     /// The locks in a range, which must lie in this region as a whole.

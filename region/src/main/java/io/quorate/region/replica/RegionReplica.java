@@ -25,6 +25,7 @@ import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.command.CheckSecondaryLocksCommand;
 import io.quorate.region.command.CheckTxnStatusCommand;
 import io.quorate.region.command.CommitCommand;
+import io.quorate.region.command.IngestCommand;
 import io.quorate.region.command.PessimisticRollbackCommand;
 import io.quorate.region.command.PrewriteCommand;
 import io.quorate.region.command.ResolveLockCommand;
@@ -278,6 +279,9 @@ public final class RegionReplica {
             case RegionRequest.Scan scan -> open.reads.scan(scan, deadline);
             case RegionRequest.ScanEach scan -> open.reads.scanEach(scan, deadline);
             case RegionRequest.RunProgram run -> open.reads.runProgram(run, deadline);
+            case RegionRequest.Export export -> open.reads.export(export, deadline);
+            case RegionRequest.Ingest ingest ->
+                    run(open, request, new IngestCommand(ingest), deadline);
             case RegionRequest.ScanLocks scan -> open.reads.scanLocks(scan, deadline);
             case RegionRequest.Validate validate -> open.reads.validate(validate, deadline);
             case RegionRequest.Prewrite prewrite -> prewrite(open, prewrite, deadline);

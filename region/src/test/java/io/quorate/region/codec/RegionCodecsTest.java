@@ -27,6 +27,8 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.TxnStatus;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import java.util.Arrays;
 import java.util.List;
@@ -222,6 +224,18 @@ class RegionCodecsTest {
                 new RegionRequest.TransferLeader(HEADER, new NodeId(3)),
                 new RegionRequest.Collect(HEADER, START, true),
                 new RegionRequest.Destroy(HEADER, range),
+                new RegionRequest.Export(
+                        HEADER,
+                        new VersionQuery(
+                                range,
+                                new Timestamp(2),
+                                new Timestamp(8),
+                                true,
+                                new Timestamp(5),
+                                100),
+                        List.of(new Timestamp(4))),
+                new RegionRequest.Ingest(
+                        HEADER, new VersionPage(OTHER), new Timestamp(2), new Timestamp(4)),
                 new RegionRequest.RunProgram(
                         HEADER, range, 128, START, List.of(LATER), OTHER, List.of()),
                 new RegionRequest.Get(HEADER, keys, 300, LATER, List.of(LATER), COMMITTED),
@@ -236,6 +250,17 @@ class RegionCodecsTest {
                 new RegionReply.Values(null, values),
                 new RegionReply.Resolved(null, 1_000_000, KEY),
                 new RegionReply.Resolved(null, 0, null),
+                new RegionReply.Exported(null, new VersionQuery.Result(new VersionPage(KEY), null)),
+                new RegionReply.Exported(
+                        new KeyError.Locked(LOCK),
+                        new VersionQuery.Result(
+                                VersionPage.EMPTY,
+                                new VersionQuery(
+                                        KeyRange.ALL,
+                                        new Timestamp(2),
+                                        new Timestamp(4),
+                                        false,
+                                        1))),
                 new RegionReply.Rows(null, List.of(new RegionReply.KeyValue(KEY, OTHER)), OTHER),
                 new RegionReply.Rows(new KeyError.Locked(LOCK), List.of(), null),
                 new RegionReply.Prewritten(null, START, LATER),

@@ -441,6 +441,7 @@ final class ScriptWorld {
                     RegionReply.Split _,
                     RegionReply.Collected _,
                     RegionReply.Resolved _,
+                    RegionReply.Exported _,
                     RegionReply.ProgramResult _ ->
                     throw new IllegalArgumentException("no command answers " + answer);
         };

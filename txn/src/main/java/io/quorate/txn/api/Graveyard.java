@@ -22,6 +22,11 @@ public interface Graveyard {
     /// when every transaction that started before is over.
     List<KeyRange> deadSince(Timestamp safePoint);
 
+    /// The safe point stays at or below this timestamp, however old it is.
+    default Timestamp heldAt() {
+        return Timestamp.MAX;
+    }
+
     /// All that was in these ranges is deleted.
     void buried(List<KeyRange> ranges);
 }

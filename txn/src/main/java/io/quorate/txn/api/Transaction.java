@@ -171,6 +171,9 @@ public interface Transaction {
     /// True if there is anything to commit.
     boolean hasWrites();
 
+    /// Orders this transaction's commit after another that it did not read, but whose effect it uses.
+    default void dependOn(Timestamp commit) {}
+
     /// About how much the requests carry that commit its writes.
     long requestBytes();
 

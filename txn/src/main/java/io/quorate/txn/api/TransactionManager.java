@@ -2,6 +2,7 @@ package io.quorate.txn.api;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,14 @@ public interface TransactionManager {
     /// @param snapshot the other's [Transaction#readTimestamp]: as long as that one runs, what there was
     ///     is kept
     Transaction readAt(Timestamp snapshot);
+
+    /// One page of committed versions. Throws SNAPSHOT_TOO_OLD if garbage collection has passed the query's `since`.
+    ///
+    /// @param query its `until` is even, and not after the oracle's time
+    default VersionQuery.Result export(VersionQuery query) {
+        throw new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED, "this store cannot export versions");
+    }
 
     /// A read-only transaction on a recent snapshot, which this node's replicas serve without other nodes. Null if there
     /// is no snapshot that holds all that was committed more than `lagNanosMax` ago.

@@ -240,7 +240,9 @@ public final class GarbageCollector implements GarbageCollection {
             }
             oldest = theirs.isBefore(oldest) ? theirs : oldest;
         }
-        return Timestamp.max(oldest, before(now, KeepAlive.AGE_MILLIS_MAX));
+        // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
+        return Timestamp.min(
+                Timestamp.max(oldest, before(now, KeepAlive.AGE_MILLIS_MAX)), graveyard.heldAt());
     }
 
     private static Timestamp before(Timestamp now, long millis) {

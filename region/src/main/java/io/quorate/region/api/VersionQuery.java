@@ -1,0 +1,73 @@
+package io.quorate.region.api;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.tso.api.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+/// The puts and deletions in a range that were committed after `since` and up to `until`.
+///
+/// @param withBase whether the value that each key had at `since` is wanted too
+/// @param firstUntil replaces `until` for the key at which the range starts, since a page may end between two versions
+/// @param bytesMax about how large a page may get
+public record VersionQuery(
+        KeyRange range,
+        Timestamp since,
+        Timestamp until,
+        boolean withBase,
+        Timestamp firstUntil,
+        int bytesMax) {
+    public VersionQuery(
+            KeyRange range, Timestamp since, Timestamp until, boolean withBase, int bytesMax) {
+        this(range, since, until, withBase, until, bytesMax);
+    }
+
+    /// The first part of the answer, which may be empty.
+    ///
+    /// @param rest asks for what follows; null if nothing does
+    public record Result(VersionPage page, @Nullable VersionQuery rest) {
+        public void write(ByteWriter out) {
+            out.putBytes(page.bytes());
+            out.putBoolean(rest != null);
+            if (rest != null) {
+                rest.write(out);
+            }
+        }
+
+        public static Result read(ByteReader in) {
+            return new Result(
+                    new VersionPage(in.getBytes()), in.getBoolean() ? VersionQuery.read(in) : null);
+        }
+    }
+
+    /// What remains from a version on.
+    public VersionQuery from(ByteSlice key, Timestamp commit) {
+        return new VersionQuery(
+                new KeyRange(key, range.end()), since, until, withBase, commit, bytesMax);
+    }
+
+    public void write(ByteWriter out) {
+        ByteSlice end = range.end();
+        out.putBytes(range.start());
+        out.putBoolean(end != null);
+        if (end != null) {
+            out.putBytes(end);
+        }
+        out.putLong(since.value());
+        out.putLong(until.value());
+        out.putBoolean(withBase);
+        out.putLong(firstUntil.value());
+        out.putVarInt(bytesMax);
+    }
+
+    public static VersionQuery read(ByteReader in) {
+        return new VersionQuery(
+                new KeyRange(in.getBytes(), in.getBoolean() ? in.getBytes() : null),
+                new Timestamp(in.getLong()),
+                new Timestamp(in.getLong()),
+                in.getBoolean(),
+                new Timestamp(in.getLong()),
+                in.getVarInt());
+    }
+}
