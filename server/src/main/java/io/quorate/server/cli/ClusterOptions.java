@@ -38,6 +38,15 @@ final class ClusterOptions {
                 ConnectionUrl.completed(jdbc, System.getenv()), properties);
     }
 
+    /// For a command that spreads its work over the nodes. Each URL holds the password.
+    List<String> urlOfEachNode() {
+        return ConnectionUrl.parse(url).ofEachHost().stream()
+                .map(node ->
+                        ConnectionUrl.completed(
+                                node.toJdbc(ConnectionUrl.DEFAULT_NAME), System.getenv()))
+                .toList();
+    }
+
     /// The rows of SHOW NODES, each by column name; NULL is the empty string.
     static List<Map<String, String>> nodes(Connection connection) throws SQLException {
         List<Map<String, String>> nodes = new ArrayList<>();

@@ -12,21 +12,38 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the counters of sequences, each time in a transaction of its own.
 public final class CounterStore {
+    private static final ByteSlice PREFIX = ByteSlice.utf8("mq");
     private static final int TRIES = 20;
     private static final TransactionOptions OPTIONS =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0);
 
     private final TransactionManager transactions;
+    private final AtomicLong newestWrite = new AtomicLong();
 
     /// @param counter null if the sequence was never used
     record Reading(@Nullable Counter counter, Timestamp at) {}
 
     public CounterStore(TransactionManager transactions) {
         this.transactions = transactions;
+    }
+
+    /// A catalog row as another cluster may take it over: a counter loses its owner, and keeps what that had logged ahead.
+    public static ByteSlice withoutOwner(ByteSlice key, ByteSlice value) {
+        return key.startsWith(PREFIX) ? Counter.decode(value).withOwner(null).encode() : value;
+    }
+
+    /// Not before any write of a counter that this node has made or heard of.
+    Timestamp newestWrite() {
+        return new Timestamp(newestWrite.get());
+    }
+
+    void noteWrite(Timestamp commit) {
+        newestWrite.accumulateAndGet(commit.value(), Math::max);
     }
 
     /// Deletes a counter that no committed sequence has any more.
@@ -52,6 +69,7 @@ public final class CounterStore {
             try {
                 Counter found = get(transaction, oid);
                 if (Objects.equals(found, wanted)) {
+                    noteWrite(transaction.start());
                     return true;
                 }
                 if (!Objects.equals(found, expected)) {
@@ -62,7 +80,7 @@ public final class CounterStore {
                 } else {
                     put(transaction, oid, wanted);
                 }
-                transaction.commit(Timestamp.MAX);
+                noteWrite(transaction.commit(Timestamp.MAX));
                 return true;
             } catch (QuorateException error) {
                 // After an unknown outcome the next attempt sees the write or conflicts with it.
@@ -94,7 +112,7 @@ public final class CounterStore {
 
     private static ByteSlice key(long oid) {
         ByteWriter out = new ByteWriter(10);
-        out.putRaw(ByteSlice.utf8("mq"));
+        out.putRaw(PREFIX);
         out.putLong(oid);
         return out.toSlice();
     }

@@ -4,6 +4,7 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.env.Network;
+import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /// Requests to the owner of a sequence.
@@ -18,7 +19,8 @@ final class SequenceWire {
     record Request(long oid, long epoch, Progression progression, long count) {}
 
     /// @param values null if the node does not own the sequence any more
-    record Reply(@Nullable ValueRange values) {}
+    /// @param logged the values were logged by a commit up to this timestamp
+    record Reply(@Nullable ValueRange values, Timestamp logged) {}
 
     private record RequestCodec() implements Codec<Request> {
         @Override
@@ -58,12 +60,14 @@ final class SequenceWire {
                 out.putLong(values.first());
                 out.putVarLong(values.count());
             }
+            out.putLong(reply.logged().value());
         }
 
         @Override
         public Reply read(ByteReader in) {
             return new Reply(
-                    in.getBoolean() ? new ValueRange(in.getLong(), in.getVarLong()) : null);
+                    in.getBoolean() ? new ValueRange(in.getLong(), in.getVarLong()) : null,
+                    new Timestamp(in.getLong()));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import java.util.Map;
@@ -53,6 +54,12 @@ public final class Sequences {
 
     public void stop() {
         stopped = true;
+    }
+
+    /// Every value drawn on this node so far was logged by this timestamp. A transaction that stores one must commit later,
+    /// or a snapshot would show the value beside a counter that has not reached it.
+    public Timestamp loggedAt() {
+        return store.newestWrite();
     }
 
     /// As many values as the sequence caches, or fewer at its bound; empty if it is exhausted.
@@ -138,6 +145,7 @@ public final class Sequences {
                         sequence.counter(), owner.epoch(), Progression.of(sequence), count);
         if (env.network().call(owner.node(), SequenceWire.SERVICE, request, CALL_NANOS)
                 instanceof CallResult.Answered<SequenceWire.Reply>(SequenceWire.Reply reply)) {
+            store.noteWrite(reply.logged());
             return reply.values();
         }
         Cancellation.check();
@@ -187,13 +195,14 @@ public final class Sequences {
                                         ? drawHere(
                                                 slot, from, request.progression(), request.count())
                                         : null;
-                            }));
+                            }),
+                    store.newestWrite());
         } catch (QuorateException error) {
             log.info(
                     "sequence is left to its caller oid={} reason=\"{}\"",
                     request.oid(),
                     error.message());
-            return new SequenceWire.Reply(null);
+            return new SequenceWire.Reply(null, Timestamp.ZERO);
         }
     }
 

@@ -78,6 +78,7 @@ public final class Cluster {
     private final Consumer<Node> clients;
     private final Map<NodeId, MemoryStorage> storages = new TreeMap<>();
     private final Map<NodeId, Node> nodes = new TreeMap<>();
+    private boolean collects = true;
 
     /// The map that each node begins with; a spare machine has none until it is admitted.
     private final Map<NodeId, ClusterMap> firstMaps = new TreeMap<>();
@@ -129,6 +130,14 @@ public final class Cluster {
         NodeId id() {
             return env.node();
         }
+    }
+
+    /// For clients that start the only garbage collector themselves.
+    public static Cluster withoutCollector(
+            SimWorld world, SplitConfig split, Consumer<Node> clients) {
+        Cluster cluster = new Cluster(world, Switches.NONE, split, clients);
+        cluster.collects = false;
+        return cluster;
     }
 
     /// Starts nodes without planted faults.
@@ -194,7 +203,7 @@ public final class Cluster {
     }
 
     /// Has each node ask that function which regions may merge.
-    void mergeBy(Function<NodeId, MergePolicy> policyOfNode) {
+    public void mergeBy(Function<NodeId, MergePolicy> policyOfNode) {
         mergePolicies = policyOfNode;
     }
 
@@ -382,7 +391,9 @@ public final class Cluster {
         lives.add(env);
         Transactions transactions =
                 new Transactions(env, tso.oracle(), router, tso::leader, switches.transactions());
-        transactions.collectGarbage(tso.meta()::currentNodes, garbage, Graveyard.NONE);
+        if (collects) {
+            transactions.collectGarbage(tso.meta()::currentNodes, garbage, Graveyard.NONE);
+        }
         return new Node(env, raft, tso, router, transactions);
     }
 }

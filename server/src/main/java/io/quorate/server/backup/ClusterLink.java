@@ -1,0 +1,94 @@
+package io.quorate.server.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.BackupService;
+import io.quorate.sql.api.BackupWire;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// One thread's connection to the cluster. After a failure that may pass it repeats the call on the next node.
+final class ClusterLink implements AutoCloseable {
+    private static final long PATIENCE_NANOS = 120_000_000_000L;
+    private static final long PAUSE_NANOS = 250_000_000L;
+
+    private static final Set<ErrorCode> PASSING =
+            Set.of(
+                    ErrorCode.CONNECTION_FAILURE,
+                    ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
+                    ErrorCode.CANNOT_CONNECT_NOW,
+                    ErrorCode.ADMIN_SHUTDOWN,
+                    ErrorCode.SERIALIZATION_FAILURE,
+                    ErrorCode.NEWER_ROW,
+                    ErrorCode.DEADLOCK_DETECTED,
+                    ErrorCode.LOCK_NOT_AVAILABLE,
+                    ErrorCode.TOO_MANY_CONNECTIONS,
+                    ErrorCode.OUT_OF_MEMORY,
+                    ErrorCode.QUERY_CANCELED);
+
+    private final JobContext context;
+    private final BooleanSupplier isAbandoned;
+    private int gateway;
+    private Gateways.@Nullable Connection connection;
+
+    /// @param gateway the node to try first
+    /// @param isAbandoned whether the job has failed elsewhere, so that nothing is repeated
+    ClusterLink(JobContext context, int gateway, BooleanSupplier isAbandoned) {
+        this.context = context;
+        this.gateway = gateway;
+        this.isAbandoned = isAbandoned;
+    }
+
+    /// Tries each node once, so that a wrong address fails at once.
+    static ClusterLink open(JobContext context, BooleanSupplier isAbandoned) {
+        for (int gateway = 0; ; gateway++) {
+            ClusterLink link = new ClusterLink(context, gateway, isAbandoned);
+            try {
+                link.connection = context.gateways().connect(gateway);
+                return link;
+            } catch (QuorateException failure) {
+                if (!PASSING.contains(failure.code())
+                        || gateway == context.gateways().count() - 1) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    BackupService service() {
+        return new BackupWire(this::call);
+    }
+
+    private ByteSlice call(ByteSlice request) {
+        long began = context.clock().nanos();
+        for (int failures = 1; ; failures++) {
+            try {
+                if (connection == null) {
+                    connection = context.gateways().connect(gateway % context.gateways().count());
+                }
+                return connection.call(request);
+            } catch (QuorateException failure) {
+                if (!PASSING.contains(failure.code())
+                        || isAbandoned.getAsBoolean()
+                        || context.clock().nanos() - began > PATIENCE_NANOS) {
+                    throw failure;
+                }
+                close();
+                gateway++;
+                if (failures % context.gateways().count() == 0) {
+                    context.tasks().sleepNanos(PAUSE_NANOS);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.quorate.server.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.VersionPage;
+import io.quorate.sql.api.BackupService;
+import io.quorate.tso.api.Timestamp;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Restores the state at one timestamp into an empty cluster. Every byte that it needs is verified before the cluster is
+/// touched. The chain is merged here, so the cluster gets each row once.
+public final class RestoreJob {
+    /// What a stored version takes besides its key and value.
+    private static final int VERSION_BYTES = 40;
+
+    private final JobContext context;
+    private final BackupDirectory directory;
+    private final Workers workers;
+
+    public RestoreJob(JobContext context, Path directory) {
+        this.context = context;
+        this.directory = new BackupDirectory(directory);
+        workers = new Workers(context);
+    }
+
+    /// The timestamp that a restore to this time uses.
+    public Timestamp timestampOf(Instant time) throws IOException {
+        return directory.timestampOf(time);
+    }
+
+    /// Verifies what a restore would read, without a cluster.
+    ///
+    /// @param at an even timestamp; null for that of the newest backup
+    public void check(@Nullable Timestamp at) throws IOException {
+        verified(at);
+        context.output().accept(directory.coverage());
+    }
+
+    /// @param at as for [#check]
+    public void run(@Nullable Timestamp at) throws IOException {
+        long began = context.clock().nanos();
+        BackupDirectory.Chain chain = verified(at);
+        BackupService.Point point = new BackupService.Point(chain.last().id(), chain.at());
+        VersionPage catalog = catalog(chain);
+        try (ClusterLink link = ClusterLink.open(context, () -> false)) {
+            NavigableMap<ByteSlice, KeyRange> indexes = new TreeMap<>();
+            link.service()
+                    .beginRestore(point, chain.last().nextId(), catalog)
+                    .forEach(index -> indexes.put(index.start(), index));
+            context.output()
+                    .accept(
+                            "restoring to "
+                                    + Progress.time(chain.at())
+                                    + "; the cluster refuses SQL connections until this is finished");
+            Predicate<Manifest.Block> isLive =
+                    block -> {
+                        Map.Entry<ByteSlice, KeyRange> index = indexes.floorEntry(block.first());
+                        return index != null && index.getValue().contains(block.first());
+                    };
+            List<KeyRange> regions = regions(chain, isLive);
+            Progress progress = new Progress(context, "wrote", regions.size(), "regions");
+            try {
+                workers.run(
+                        regions.size(),
+                        threads(chain),
+                        (number, service) -> {
+                            KeyRange region = regions.get(number);
+                            split(service, region);
+                            load(service, point, new MergedRows(chain, region, isLive), progress);
+                        },
+                        progress::show);
+                link.service().finishRestore(point, catalog);
+            } catch (IOException | RuntimeException failure) {
+                context.output()
+                        .accept(
+                                "the restore did not finish; run it again with --time "
+                                        + Progress.time(chain.at()));
+                throw failure;
+            }
+            context.output()
+                    .accept(
+                            String.format(
+                                    Locale.ROOT,
+                                    "restore is complete: %,d records in %s",
+                                    progress.records(),
+                                    Progress.seconds(context.clock().nanos() - began)));
+        }
+    }
+
+    private BackupDirectory.Chain verified(@Nullable Timestamp at) throws IOException {
+        BackupDirectory.Chain chain = at == null ? directory.latest() : directory.covering(at);
+        List<Map.Entry<DataFile, List<Manifest.Block>>> files = new ArrayList<>();
+        for (StoredBackup backup : chain.backups()) {
+            backup.manifest()
+                    .files()
+                    .forEach((number, blocks) -> files.add(Map.entry(backup.file(number), blocks)));
+        }
+        Progress progress = new Progress(context, "verified", files.size(), "files");
+        workers.run(
+                files.size(),
+                context.parallel(),
+                (number, _) -> {
+                    List<Manifest.Block> blocks = files.get(number).getValue();
+                    files.get(number).getKey().verify(blocks);
+                    progress.add(blocks.stream().mapToLong(Manifest.Block::versions).sum());
+                    progress.endPart();
+                },
+                progress::show);
+        for (StoredBackup backup : chain.backups()) {
+            context.output()
+                    .accept(
+                            backup.path()
+                                    + " is intact: "
+                                    + Progress.size(backup.manifest().storedBytes())
+                                    + ", taken at "
+                                    + Progress.time(backup.manifest().at()));
+        }
+        return chain;
+    }
+
+    private static VersionPage catalog(BackupDirectory.Chain chain) throws IOException {
+        VersionPage.Builder page = new VersionPage.Builder();
+        MergedRows rows = new MergedRows(chain, BackupService.CATALOG, _ -> true);
+        while (rows.next()) {
+            page.add(rows.key(), Timestamp.ZERO, rows.value());
+        }
+        return page.take();
+    }
+
+    /// Cuts the key space into parts of about equal size. Old versions count too, so a part may turn out smaller.
+    private List<KeyRange> regions(BackupDirectory.Chain chain, Predicate<Manifest.Block> isLive) {
+        List<Manifest.Block> blocks =
+                chain.backups().stream()
+                        .flatMap(backup -> backup.manifest().blocks().stream())
+                        .filter(isLive)
+                        .sorted(Comparator.comparing(Manifest.Block::first))
+                        .toList();
+        List<KeyRange> regions = new ArrayList<>();
+        ByteSlice start = ByteSlice.EMPTY;
+        long bytes = 0;
+        for (Manifest.Block block : blocks) {
+            if (bytes >= context.regionBytes() && !block.first().equals(start)) {
+                regions.add(new KeyRange(start, block.first()));
+                start = block.first();
+                bytes = 0;
+            }
+            bytes += block.pageBytes() + (long) VERSION_BYTES * block.versions();
+        }
+        regions.add(new KeyRange(start, null));
+        return regions;
+    }
+
+    /// Each thread holds a page of every backup, and all of them together may take a quarter of the heap.
+    private int threads(BackupDirectory.Chain chain) {
+        long bytes = 1;
+        for (StoredBackup backup : chain.backups()) {
+            bytes +=
+                    backup.manifest().blocks().stream()
+                            .mapToLong(Manifest.Block::pageBytes)
+                            .max()
+                            .orElse(0);
+        }
+        return Math.clamp(Runtime.getRuntime().maxMemory() / 4 / bytes, 1, context.parallel());
+    }
+
+    /// Not all at the start: regions that stay empty for minutes merge again.
+    private static void split(BackupService service, KeyRange region) {
+        ByteSlice end = region.end();
+        if (!region.start().isEmpty()) {
+            service.split(region.start());
+        }
+        if (end != null) {
+            service.split(end);
+        }
+    }
+
+    private void load(
+            BackupService service, BackupService.Point point, MergedRows rows, Progress progress)
+            throws IOException {
+        VersionPage.Builder page = new VersionPage.Builder();
+        boolean hasMore = rows.next();
+        while (hasMore && !workers.hasFailed()) {
+            long count = 0;
+            for (;
+                    hasMore && page.bytes() + count * VERSION_BYTES < 2L * context.pageBytes();
+                    hasMore = rows.next()) {
+                page.add(rows.key(), Timestamp.ZERO, rows.value());
+                count++;
+            }
+            service.ingest(point, page.take());
+            progress.add(count);
+        }
+        progress.endPart();
+    }
+}

@@ -1,0 +1,116 @@
+package io.quorate.sql.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
+import io.quorate.sql.api.BackupService;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.CatalogImage;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.row.Keys;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the timestamp and the key ranges of a backup. The ranges are those that the catalog names at some time that
+/// the backup covers, which leaves out dropped and temporary tables and uncommitted bulk loads.
+record BackupPlanner(
+        TransactionManager transactions,
+        CatalogStore store,
+        ClusterMeta meta,
+        RegionClient regions) {
+    private static final int PAGE_BYTES = 256 << 10;
+
+    /// See [BackupService#begin].
+    BackupService.Plan begin(long backup, BackupService.@Nullable Point parent, long holdMillis) {
+        // The open transaction keeps the snapshot until the hold is stored.
+        Timestamp at =
+                new OwnTransactions(transactions)
+                        .call(transaction -> {
+                            if (parent != null && Hold.read(transaction, parent.backup()) == null) {
+                                throw new QuorateException(
+                                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                                "this cluster does not know the previous backup")
+                                        .withHint(
+                                                "It was taken from another cluster, before a restore, or too long ago. Take a full backup.");
+                            }
+                            Timestamp now = transaction.start();
+                            Hold.forgetOld(transaction);
+                            new Hold(
+                                            backup,
+                                            parent == null ? now : parent.at(),
+                                            now.millis() + holdMillis)
+                                    .write(transaction);
+                            return now;
+                        });
+        List<BackupService.Span> spans =
+                spans(parent == null ? at : parent.at(), at, parent == null);
+        List<ByteSlice> boundaries =
+                regions.describe(KeyRange.ALL).stream()
+                        .map(each -> each.region().range().start())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return new BackupService.Plan(at, meta.allocateIds(1), spans, boundaries);
+    }
+
+    /// An index that appears after `since` is new, since a bulk load writes its rows long before the catalog names them.
+    private List<BackupService.Span> spans(Timestamp since, Timestamp until, boolean isFull) {
+        SortedMap<ByteSlice, Boolean> isNew = new TreeMap<>();
+        isNew.put(BackupService.CATALOG.start(), isFull);
+        Catalog catalog = catalogAt(since, null);
+        catalog.tables()
+                .forEach(table ->
+                        Keys.prefixesOf(table).forEach(prefix -> isNew.put(prefix, isFull)));
+        for (Timestamp change : schemaChanges(since, until)) {
+            Catalog before = catalog;
+            catalog = catalogAt(change, before);
+            for (TableDescriptor table : catalog.tables()) {
+                if (!table.equals(before.table(table.oid()))) {
+                    Keys.prefixesOf(table).forEach(prefix -> isNew.putIfAbsent(prefix, true));
+                }
+            }
+        }
+        return isNew.entrySet().stream()
+                .map(each ->
+                        new BackupService.Span(KeyRange.prefix(each.getKey()), each.getValue()))
+                .toList();
+    }
+
+    /// The first snapshot that sees each change, ascending. Snapshots, and so the points of a restore, are even.
+    private SortedSet<Timestamp> schemaChanges(Timestamp since, Timestamp until) {
+        SortedSet<Timestamp> changes = new TreeSet<>();
+        VersionQuery query =
+                new VersionQuery(CatalogImage.versionRange(), since, until, false, PAGE_BYTES);
+        while (query != null) {
+            VersionQuery.Result result = transactions.export(query);
+            VersionPage.Cursor versions = result.page().cursor();
+            while (versions.next()) {
+                changes.add(new Timestamp((versions.commit().value() + 1) & ~1L));
+            }
+            query = result.rest();
+        }
+        return changes;
+    }
+
+    private Catalog catalogAt(Timestamp snapshot, @Nullable Catalog known) {
+        Transaction transaction = transactions.readAt(snapshot);
+        try {
+            return store.load(transaction, known);
+        } finally {
+            transaction.rollback();
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorate.sql.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.VersionPage;
+import io.quorate.region.api.VersionQuery;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.api.BackupService;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.Graveyard;
+import io.quorate.txn.api.TransactionManager;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A node's [BackupService], and what backups and restores ask of garbage collection and of new connections.
+public final class Backups implements BackupService {
+    private final TransactionManager transactions;
+    private final OwnTransactions own;
+    private final TimestampOracle oracle;
+    private final RegionClient regions;
+    private final BackupPlanner planner;
+    private final Restores restores;
+
+    public Backups(
+            Env env,
+            TransactionManager transactions,
+            TimestampOracle oracle,
+            ClusterMeta meta,
+            CatalogStore store,
+            ClusterSessions sessions,
+            RegionClient regions) {
+        this.transactions = transactions;
+        this.own = new OwnTransactions(transactions);
+        this.oracle = oracle;
+        this.regions = regions;
+        planner = new BackupPlanner(transactions, store, meta, regions);
+        restores = new Restores(env, transactions, oracle, meta, store, sessions, regions);
+    }
+
+    @Override
+    public Plan begin(long backup, @Nullable Point parent, long holdMillis) {
+        requireNoRestore();
+        return planner.begin(backup, parent, holdMillis);
+    }
+
+    @Override
+    public VersionQuery.Result export(VersionQuery query) {
+        // A region would place its later commits after a timestamp that the oracle has not reached.
+        if (query.range().isEmpty()
+                || query.since().isAfter(query.until())
+                || (query.until().value() & 1) != 0
+                || (query.until().isAfter(oracle.lastSeen())
+                        && query.until().isAfter(oracle.next()))) {
+            throw new QuorateException(
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "a backup reads a range of keys at a past timestamp");
+        }
+        return transactions.export(query);
+    }
+
+    @Override
+    public void hold(Point point, long millis) {
+        own.run(transaction ->
+                new Hold(point.backup(), point.at(), transaction.start().millis() + millis)
+                        .write(transaction));
+    }
+
+    @Override
+    public void release(long backup) {
+        own.run(transaction -> {
+            Hold hold = Hold.read(transaction, backup);
+            long now = transaction.start().millis();
+            if (hold != null && hold.untilMillis() > now) {
+                new Hold(backup, hold.at(), now).write(transaction);
+            }
+        });
+    }
+
+    @Override
+    public List<KeyRange> beginRestore(Point point, long nextId, VersionPage catalog) {
+        return restores.begin(point, nextId, catalog);
+    }
+
+    @Override
+    public void split(ByteSlice key) {
+        regions.splitAhead(key);
+    }
+
+    @Override
+    public void ingest(Point point, VersionPage rows) {
+        restores.ingest(point, rows);
+    }
+
+    @Override
+    public void finishRestore(Point point, VersionPage catalog) {
+        restores.finish(point, catalog);
+    }
+
+    /// Throws if a restore has closed the cluster. Reads nothing while a database is open.
+    public void requireOpen(Catalog catalog) {
+        if (catalog.databases().stream().noneMatch(DatabaseDescriptor::allowsConnections)) {
+            requireNoRestore();
+        }
+    }
+
+    /// Adds the holds of backups, and spares the rows of an unfinished restore, which no catalog names.
+    public Graveyard guard(Graveyard graveyard) {
+        return new Graveyard() {
+            @Override
+            public Timestamp heldAt() {
+                return Timestamp.min(graveyard.heldAt(), own.call(Hold::lowest));
+            }
+
+            @Override
+            public List<KeyRange> deadSince(Timestamp safePoint) {
+                List<KeyRange> dead = isRestoring() ? List.of() : graveyard.deadSince(safePoint);
+                return dead.isEmpty() || isRestoring() ? List.of() : dead;
+            }
+
+            @Override
+            public void buried(List<KeyRange> ranges) {
+                graveyard.buried(ranges);
+            }
+        };
+    }
+
+    private boolean isRestoring() {
+        return own.call(transaction -> RestoreState.unfinished(transaction) != null);
+    }
+
+    private void requireNoRestore() {
+        own.run(transaction -> {
+            RestoreState state = RestoreState.unfinished(transaction);
+            if (state != null) {
+                throw state.refusal();
+            }
+        });
+    }
+}

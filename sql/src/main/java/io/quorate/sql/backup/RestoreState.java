@@ -1,0 +1,79 @@
+package io.quorate.sql.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.BackupService;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// How far the cluster's restore has come, stored under `br`.
+///
+/// @param start the rows are committed just after it, however often they are sent
+record RestoreState(BackupService.Point point, Phase phase, Timestamp start) {
+    private static final ByteSlice KEY = ByteSlice.utf8("br");
+    private static final int VERSION = 1;
+
+    /// Stored by name.
+    enum Phase {
+        /// New connections are refused; old ones may still exist.
+        CLOSING,
+        LOADING,
+        FINISHED
+    }
+
+    /// Null if no restore was begun.
+    static @Nullable RestoreState read(Transaction transaction) {
+        ByteSlice value = transaction.get(KEY);
+        if (value == null) {
+            return null;
+        }
+        ByteReader in = new ByteReader(value);
+        int version = in.getByte();
+        if (version != VERSION) {
+            throw new CorruptBytes("a restore's state of version " + version);
+        }
+        return new RestoreState(
+                new BackupService.Point(in.getLong(), new Timestamp(in.getLong())),
+                Phase.valueOf(in.getString()),
+                new Timestamp(in.getLong()));
+    }
+
+    static @Nullable RestoreState unfinished(Transaction transaction) {
+        RestoreState state = read(transaction);
+        return state == null || state.phase == Phase.FINISHED ? null : state;
+    }
+
+    static void delete(Transaction transaction) {
+        transaction.delete(KEY);
+    }
+
+    RestoreState in(Phase next) {
+        return new RestoreState(point, next, start);
+    }
+
+    void write(Transaction transaction) {
+        ByteWriter out = new ByteWriter();
+        out.putByte(VERSION);
+        out.putLong(point.backup());
+        out.putLong(point.at().value());
+        out.putString(phase.name());
+        out.putLong(start.value());
+        transaction.put(KEY, out.toSlice());
+    }
+
+    /// For all who come while it is not finished.
+    QuorateException refusal() {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "a restore of this cluster is not finished")
+                .withHint(
+                        "If it was interrupted, run quorate restore again with the same backup and --time %s, or start over with new data directories."
+                                .formatted(Instant.ofEpochMilli(point.at().millis())));
+    }
+}

@@ -1,0 +1,247 @@
+package io.quorate.sql.backup;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.VersionPage;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.api.BackupService;
+import io.quorate.sql.backup.RestoreState.Phase;
+import io.quorate.sql.catalog.store.CatalogImage;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.sequence.CounterStore;
+import io.quorate.tso.api.ClusterMeta;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Restores into an empty cluster in three steps, each of which may be repeated. The first closes all databases. The
+/// second writes the rows, which no catalog names yet. The third commits the backup's catalog in one transaction, and
+/// so opens its databases. A restore that stops earlier leaves a cluster that takes no SQL connections.
+final class Restores {
+    private static final Logger log = LoggerFactory.getLogger(Restores.class);
+
+    private static final long POLL_NANOS = 20_000_000L;
+
+    /// The oracle's clock is waited for if it is at most so far behind the backup.
+    private static final long CLOCK_WAIT_MILLIS = 10_000;
+
+    private final Env env;
+    private final OwnTransactions own;
+    private final TimestampOracle oracle;
+    private final ClusterMeta meta;
+    private final CatalogStore store;
+    private final ClusterSessions sessions;
+    private final Ingester ingester;
+
+    Restores(
+            Env env,
+            TransactionManager transactions,
+            TimestampOracle oracle,
+            ClusterMeta meta,
+            CatalogStore store,
+            ClusterSessions sessions,
+            RegionClient regions) {
+        this.env = env;
+        this.own = new OwnTransactions(transactions);
+        this.oracle = oracle;
+        this.meta = meta;
+        this.store = store;
+        this.sessions = sessions;
+        this.ingester = new Ingester(env, regions);
+    }
+
+    /// See [BackupService#beginRestore].
+    List<KeyRange> begin(BackupService.Point point, long nextId, VersionPage catalog) {
+        List<KeyRange> ranges = rangesOf(catalog);
+        awaitClock(point.at());
+        RestoreState state = own.call(transaction -> close(transaction, point));
+        if (state.phase() == Phase.CLOSING) {
+            for (long id = meta.allocateIds(1); id < nextId; id = meta.allocateIds(1)) {
+                meta.allocateIds((int) Math.min(nextId - id, Integer.MAX_VALUE));
+            }
+            awaitCatalogEverywhere();
+            endSessions();
+            if (!own.call(transaction -> beginLoading(transaction, point))) {
+                awaitCatalogEverywhere();
+                throw notEmpty();
+            }
+        }
+        log.info("restore begins at={} indexes={}", point.at(), ranges.size());
+        return ranges;
+    }
+
+    void ingest(BackupService.Point point, VersionPage rows) {
+        own.run(transaction ->
+                ingester.ingest(rows, loading(transaction, point).start(), transaction.start()));
+    }
+
+    void finish(BackupService.Point point, VersionPage catalog) {
+        own.run(transaction -> {
+            if (stateOf(transaction, point).phase() == Phase.FINISHED) {
+                return;
+            }
+            RestoreState state = loading(transaction, point);
+            if (!CatalogImage.isEmpty(transaction)) {
+                throw notEmpty();
+            }
+            CatalogImage.replace(store, transaction, rowsOf(catalog));
+            state.in(Phase.FINISHED).write(transaction);
+        });
+        awaitCatalogEverywhere();
+        log.info("restore finished at={}", point.at());
+    }
+
+    /// Also shows, before anything is written, that this release can read the catalog.
+    private List<KeyRange> rangesOf(VersionPage catalog) {
+        return own.dryRun(transaction -> {
+            CatalogImage.replace(store, transaction, rowsOf(catalog));
+            return store.load(transaction).tables().stream()
+                    .flatMap(table -> Keys.prefixesOf(table).stream())
+                    .distinct()
+                    .sorted()
+                    .map(KeyRange::prefix)
+                    .toList();
+        });
+    }
+
+    private static Map<ByteSlice, ByteSlice> rowsOf(VersionPage catalog) {
+        Map<ByteSlice, ByteSlice> rows = new TreeMap<>();
+        VersionPage.Cursor cursor = catalog.cursor();
+        while (cursor.next()) {
+            ByteSlice value = cursor.value();
+            if (value == null || !BackupService.CATALOG.contains(cursor.key())) {
+                throw new QuorateException(
+                        ErrorCode.PROTOCOL_VIOLATION, "a restored catalog has only catalog rows");
+            }
+            rows.put(cursor.key(), CounterStore.withoutOwner(cursor.key(), value));
+        }
+        return rows;
+    }
+
+    /// Rows of tables without a primary key are keyed by timestamps, which must not be handed out again.
+    private void awaitClock(Timestamp backup) {
+        for (Timestamp now = oracle.next(); !now.isAfter(backup); now = oracle.next()) {
+            if (backup.millis() - now.millis() > CLOCK_WAIT_MILLIS) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                "the cluster's time, %s, is before the time to restore, %s"
+                                        .formatted(
+                                                Instant.ofEpochMilli(now.millis()),
+                                                Instant.ofEpochMilli(backup.millis())))
+                        .withHint(
+                                "Correct the clocks and start the cluster with new data directories, or wait until that time.");
+            }
+            pause();
+        }
+    }
+
+    private RestoreState close(Transaction transaction, BackupService.Point point) {
+        RestoreState running = RestoreState.unfinished(transaction);
+        if (running != null) {
+            if (!running.point().equals(point)) {
+                throw running.refusal();
+            }
+            return running;
+        }
+        if (!isEmpty(transaction)) {
+            throw notEmpty();
+        }
+        RestoreState state = new RestoreState(point, Phase.CLOSING, transaction.start());
+        state.write(transaction);
+        CatalogImage.allowConnections(store, transaction, false);
+        return state;
+    }
+
+    /// False, with the cluster open again, if a session wrote something before it ended.
+    private boolean beginLoading(Transaction transaction, BackupService.Point point) {
+        RestoreState state = stateOf(transaction, point);
+        if (state.phase() != Phase.CLOSING) {
+            return true;
+        }
+        if (isEmpty(transaction)) {
+            state.in(Phase.LOADING).write(transaction);
+            return true;
+        }
+        RestoreState.delete(transaction);
+        CatalogImage.allowConnections(store, transaction, true);
+        return false;
+    }
+
+    /// The rows of a dropped table count, since a restored table may have the same id.
+    private static boolean isEmpty(Transaction transaction) {
+        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(Keys.ROWS), false, 1)) {
+            return rows.next() == null && CatalogImage.isEmpty(transaction);
+        }
+    }
+
+    private static RestoreState stateOf(Transaction transaction, BackupService.Point point) {
+        RestoreState state = RestoreState.read(transaction);
+        if (state == null || !state.point().equals(point)) {
+            throw notRunning();
+        }
+        return state;
+    }
+
+    private static RestoreState loading(Transaction transaction, BackupService.Point point) {
+        RestoreState state = stateOf(transaction, point);
+        if (state.phase() != Phase.LOADING) {
+            throw notRunning();
+        }
+        return state;
+    }
+
+    /// Nodes poll the catalog. One that does not loses its lease.
+    private void awaitCatalogEverywhere() {
+        long version = own.call(store::version);
+        while (true) {
+            List<ClusterMeta.OldLease> old = meta.raiseMinimumSchemaVersion(version);
+            Timestamp now = oracle.next();
+            if (old.stream().noneMatch(lease -> lease.until().isAfter(now))) {
+                return;
+            }
+            pause();
+        }
+    }
+
+    /// Their temporary tables and roles have ids that mean something else in the backup.
+    private void endSessions() {
+        for (List<SessionActivity> open = sessions.all(); !open.isEmpty(); open = sessions.all()) {
+            open.forEach(session -> sessions.end(session.processId()));
+            pause();
+        }
+    }
+
+    private void pause() {
+        Cancellation.sleep(env, POLL_NANOS);
+        Cancellation.check();
+    }
+
+    private static QuorateException notEmpty() {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "the cluster is not empty: it has tables, roles or other objects, or rows of dropped tables")
+                .withHint(
+                        "A restore overwrites nothing. Start a cluster with new data directories and restore into that.");
+    }
+
+    private static QuorateException notRunning() {
+        return new QuorateException(
+                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "the cluster is not waiting for this restore")
+                .withHint("Another restore command may have finished it.");
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorate.sql.catalog.store;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.codec.DatabaseCodec;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The catalog as stored rows, for a restore, which replaces all of them at once. Its writes give the schema a version
+/// without a note of changed keys, so every node reads the whole catalog again.
+public final class CatalogImage {
+    private static final KeyRange ALL = KeyRange.prefix(ByteSlice.utf8("m"));
+
+    /// Release 0ce4d19f locks and writes this key in each schema change.
+    private static final ByteSlice TURN_KEY = ByteSlice.utf8("ml");
+
+    /// The row of the first superuser.
+    private static final ByteSlice SUPERUSER_KEY = CatalogRow.ROLES.key(10);
+
+    private CatalogImage() {}
+
+    /// Whether users have created nothing. The initial databases and the first superuser may have been altered.
+    public static boolean isEmpty(Transaction transaction) {
+        Set<ByteSlice> builtIn = new TreeSet<>(Set.of(SUPERUSER_KEY));
+        DatabaseDescriptor.INITIAL.forEach(
+                each -> builtIn.add(CatalogRow.DATABASES.key(each.oid())));
+        return builtIn.containsAll(objectKeys(transaction));
+    }
+
+    /// Closes all databases of an [empty][#isEmpty] catalog to new connections, or opens those that were open at first.
+    public static void allowConnections(
+            CatalogStore store, Transaction transaction, boolean allowed) {
+        Catalog catalog = store.load(transaction);
+        for (DatabaseDescriptor initial : DatabaseDescriptor.INITIAL) {
+            DatabaseDescriptor database = catalog.database(initial.oid());
+            if (database != null) {
+                transaction.put(
+                        CatalogRow.DATABASES.key(database.oid()),
+                        DatabaseCodec.write(
+                                database.withOptions(
+                                        database.connectionLimit(),
+                                        allowed && initial.allowsConnections(),
+                                        database.isTemplate())));
+            }
+        }
+        putVersion(transaction, catalog.version() + 1);
+    }
+
+    /// Replaces the catalog by the rows of another cluster's, at a version above those of both.
+    public static void replace(
+            CatalogStore store, Transaction transaction, Map<ByteSlice, ByteSlice> rows) {
+        long version = store.version(transaction);
+        objectKeys(transaction).forEach(transaction::delete);
+        for (Map.Entry<ByteSlice, ByteSlice> row : rows.entrySet()) {
+            if (row.getKey().equals(CatalogStore.VERSION_KEY)) {
+                version = Math.max(version, new ByteReader(row.getValue()).getLong());
+            } else if (isObject(row.getKey())) {
+                transaction.put(row.getKey(), row.getValue());
+            }
+        }
+        putVersion(transaction, version + 1);
+    }
+
+    /// The range that holds only the schema's version.
+    public static KeyRange versionRange() {
+        return new KeyRange(CatalogStore.VERSION_KEY, CatalogStore.VERSION_KEY.successor());
+    }
+
+    private static List<ByteSlice> objectKeys(Transaction transaction) {
+        List<ByteSlice> keys = new ArrayList<>();
+        try (Transaction.RowCursor rows = transaction.scan(ALL, false, 0)) {
+            for (RegionReply.KeyValue row = rows.next(); row != null; row = rows.next()) {
+                if (isObject(row.key())) {
+                    keys.add(row.key());
+                }
+            }
+        }
+        return keys;
+    }
+
+    private static boolean isObject(ByteSlice key) {
+        return !key.equals(CatalogStore.VERSION_KEY)
+                && !key.equals(TURN_KEY)
+                && !CatalogRow.CHANGES.has(key);
+    }
+
+    private static void putVersion(Transaction transaction, long version) {
+        ByteWriter out = new ByteWriter(8);
+        out.putLong(version);
+        transaction.put(CatalogStore.VERSION_KEY, out.toSlice());
+    }
+}
