@@ -11,8 +11,10 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.DatabaseRanges;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.system.view.Oids;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +85,15 @@ public record RelationSizes(RegionClient regions, Schema schema) {
                 nameOrOid instanceof String name
                         ? catalog.requireDatabase(name)
                         : catalog.database((Long) nameOrOid);
-        return database == null
-                ? null
-                : sum(
-                        catalog.objects(database.oid()).tables().values().stream()
-                                .flatMap(table -> Keys.ofTable(table).stream())
-                                .toList());
+        if (database == null) {
+            return null;
+        }
+        List<KeyRange> ranges = new ArrayList<>(DatabaseRanges.of(database.oid()));
+        catalog.objects(database.oid())
+                .tables()
+                .values()
+                .forEach(table -> ranges.addAll(Keys.ofTable(table)));
+        return sum(ranges);
     }
 
     private @Nullable Long ofTablespace(Object nameOrOid) {

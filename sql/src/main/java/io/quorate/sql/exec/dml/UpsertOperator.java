@@ -16,6 +16,7 @@ import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
+import io.quorate.sql.type.Types;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -217,7 +218,7 @@ public final class UpsertOperator extends ChangeOperator {
         }
         writer.insert(proposal.key(), proposal.row(), conflict.arbiters());
         wrote(proposal.key(), proposal.row());
-        changed(proposal.row());
+        changed(withXmax(proposal.row(), false));
     }
 
     private void update(Proposal proposal, int obstacle, RowWriter writer) {
@@ -250,7 +251,18 @@ public final class UpsertOperator extends ChangeOperator {
             }
         }
         wrote(newKey, newRow);
-        changed(newRow);
+        changed(withXmax(newRow, true));
+    }
+
+    /// RETURNING finds `xmax` behind the columns.
+    private @Nullable Object[] withXmax(@Nullable Object[] row, boolean isUpdated) {
+        if (node.returning() == null) {
+            return row;
+        }
+        int width = table.columns().size();
+        @Nullable Object[] longer = Arrays.copyOf(row, width + 1);
+        longer[width] = isUpdated ? Types.xid(transaction.start().value()) : 0L;
+        return longer;
     }
 
     private ByteSlice valueOf(ByteSlice rowKey) {
