@@ -87,7 +87,8 @@ final class Authentication {
             return false;
         }
         String signature = scram.verify(last.data());
-        if (signature == null) {
+        // The password may have been changed during the exchange.
+        if (signature == null || !verifier.equals(engine.verifier(user))) {
             // Without the name: people type passwords into the wrong field.
             log.warn("password authentication failed remote={}", channel.remoteAddress());
             throw new QuorateException(

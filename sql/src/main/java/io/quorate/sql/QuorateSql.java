@@ -2,22 +2,23 @@ package io.quorate.sql;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RowPrograms;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.ClientLimits;
+import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.region.TableBoundaries;
@@ -39,6 +40,7 @@ import io.quorate.sql.session.SqlSession;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.DatabaseAccess;
+import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.tso.api.ClusterMeta;
@@ -57,7 +59,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     /// The database that a cluster begins with.
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
-    public static final String SUPERUSER = "quorate";
+    public static final String SUPERUSER = RoleDirectory.SUPERUSER_NAME;
 
     private final Env env;
     private final ClusterMeta meta;
@@ -67,6 +69,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final Services services;
     private final CatalogUpgrade upgrade = new CatalogUpgrade();
     private final ConnectionSlots slots;
+    private final Logins logins;
     private final AtomicInteger sessionsOpened = new AtomicInteger();
     private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
 
@@ -151,7 +154,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         this.env = env;
         this.meta = meta;
         Functions functions = Functions.builtin();
-        SystemCatalog system = new SystemCatalog(env.metrics(), functions, SUPERUSER);
+        SystemCatalog system = new SystemCatalog(env.metrics(), functions);
         schemas =
                 new SchemaManager(
                         env, transactions, oracle, meta, new CatalogStore(system.views()));
@@ -160,6 +163,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
         env.metrics().gauge("quorate_sql_total_memory_bytes", limits.heap().total()::heldBytes);
         slots = new ConnectionSlots(limits);
+        logins = new Logins(env, schemas);
         stages =
                 new ClusterStages(
                         env,
@@ -176,7 +180,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         transactions,
                         meta,
                         schemas,
-                        new DdlExecutor(schemas, meta, regions, SUPERUSER),
+                        new DdlExecutor(schemas, meta, regions),
                         new Sequences(env, transactions),
                         new StatisticsKeeper(env, schemas),
                         new Binder(functions),
@@ -275,19 +279,49 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         services.statistics().start();
     }
 
+    /// Gives the first superuser a password before anybody logs in on this node.
+    ///
+    /// @param replaces whether also if it has one
+    public void setInitialPassword(String password, boolean replaces) {
+        logins.setInitialPassword(password, replaces);
+    }
+
+    /// Does what the first login would wait for. Throws while the cluster does not answer.
+    public void prepareLogins() {
+        schemas.refresh();
+        logins.storeInitialPassword();
+        upgradeCatalog();
+    }
+
+    /// False while anybody can log in as the first superuser.
+    public boolean superuserHasPassword() {
+        return logins.superuserHasPassword();
+    }
+
+    @Override
+    public @Nullable ScramVerifier verifier(String user) {
+        return logins.verifier(user);
+    }
+
     @Override
     public Session open(String user, String database, Map<String, String> settings, Client client) {
-        if (!user.equals(SUPERUSER)) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION,
-                    "role \"" + user + "\" does not exist");
-        }
+        RoleDescriptor role = logins.loginRole(user);
         DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
+        logins.admit(role, target, services.sessions());
         DatabaseAccess.requireRoom(target, schemas.catalog(), user, services.sessions());
+        upgradeCatalog();
+        return newSession(role, target.oid(), settings, client);
+    }
+
+    private void upgradeCatalog() {
         upgrade.runOnce(
                 schemas,
-                () -> newSession(SUPERUSER, DatabaseDescriptor.FIRST_OID, Map.of(), client));
-        return newSession(user, target.oid(), settings, client);
+                () ->
+                        newSession(
+                                logins.loginRole(SUPERUSER),
+                                DatabaseDescriptor.FIRST_OID,
+                                Map.of(),
+                                Client.LOCAL));
     }
 
     /// The numbers of a node wrap around, and a session may outlast that.
@@ -300,7 +334,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     }
 
     private Session newSession(
-            String user, long database, Map<String, String> settings, Client client) {
+            RoleDescriptor user, long database, Map<String, String> settings, Client client) {
         int processId = freeProcessId();
         slots.acquire();
         try {

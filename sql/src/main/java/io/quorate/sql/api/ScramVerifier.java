@@ -96,6 +96,12 @@ public record ScramVerifier(
                 key);
     }
 
+    /// With the same salt, but matching no password: for one that has expired.
+    public ScramVerifier unmatchable() {
+        ScramVerifier decoy = decoy("");
+        return new ScramVerifier(iterations, salt, decoy.storedKey, decoy.serverKey);
+    }
+
     public boolean matches(String password) {
         return MessageDigest.isEqual(
                 of(password, salt, iterations).storedKey.toByteArray(), storedKey.toByteArray());

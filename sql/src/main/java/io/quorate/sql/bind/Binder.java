@@ -2,6 +2,7 @@ package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
@@ -27,6 +28,8 @@ import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Partitioning.Bound;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.resolve.Functions;
@@ -73,6 +76,18 @@ public final class Binder {
             BindContext context,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
+        return bindWithPrivileges(statement, context, declaredTypes, literals).statement();
+    }
+
+    /// A statement, and what a role needs to run it.
+    public record Bound(BoundStatement statement, RequiredPrivileges privileges) {}
+
+    /// As [#bind], for a statement that a client wrote.
+    public Bound bindWithPrivileges(
+            Statement statement,
+            BindContext context,
+            List<@Nullable SqlType> declaredTypes,
+            OpenLiterals literals) {
         try {
             return bind(
                     statement,
@@ -91,10 +106,22 @@ public final class Binder {
         return bind(statement, binding);
     }
 
-    private BoundStatement bind(Statement statement, Binding binding) {
+    private Bound bind(Statement statement, Binding binding) {
         binding.allowChangesIn(
                 withOf(statement),
                 (change, scope, position) -> changeInWith(binding, change, scope, position));
+        BoundStatement bound = byKind(binding, statement);
+        return new Bound(bound, binding.privileges());
+    }
+
+    /// The query of a materialized view.
+    public Bound bindWithPrivileges(StoredQuery query, BindContext context) {
+        Binding binding = binding(context).ofStored(query);
+        BoundStatement bound = query(binding, (Query) Parser.parseStatement(query.sql()));
+        return new Bound(bound, binding.privileges());
+    }
+
+    private static BoundStatement byKind(Binding binding, Statement statement) {
         return switch (statement) {
             case Query query -> query(binding, query);
             case DataStatement.Insert insert -> new InsertBinder(binding).bind(insert);

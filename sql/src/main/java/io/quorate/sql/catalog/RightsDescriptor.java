@@ -1,5 +1,6 @@
 package io.quorate.sql.catalog;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,10 @@ public record RightsDescriptor(long object, long owner, @Nullable List<Grant> gr
         REFERENCES('x'),
         TRIGGER('t'),
         USAGE('U'),
-        CREATE('C');
+        CREATE('C'),
+        TEMPORARY('T'),
+        CONNECT('c'),
+        EXECUTE('X');
 
         private final char letter;
 
@@ -34,6 +38,40 @@ public record RightsDescriptor(long object, long owner, @Nullable List<Grant> gr
 
         public char letter() {
             return letter;
+        }
+    }
+
+    /// The kinds of objects that have privileges. The order is that of the stored numbers.
+    public enum Kind {
+        /// Views and materialized views too.
+        TABLE('r'),
+        SEQUENCE('S'),
+        SCHEMA('n'),
+        TYPE('T'),
+        FUNCTION('f'),
+        DATABASE('d');
+
+        private final char letter;
+
+        Kind(char letter) {
+            this.letter = letter;
+        }
+
+        /// As in `pg_default_acl`.
+        public char letter() {
+            return letter;
+        }
+
+        /// What ALL PRIVILEGES means.
+        public Set<Right> rights() {
+            return switch (this) {
+                case TABLE -> EnumSet.range(Right.INSERT, Right.TRIGGER);
+                case SEQUENCE -> EnumSet.of(Right.SELECT, Right.UPDATE, Right.USAGE);
+                case SCHEMA -> EnumSet.of(Right.USAGE, Right.CREATE);
+                case TYPE -> EnumSet.of(Right.USAGE);
+                case FUNCTION -> EnumSet.of(Right.EXECUTE);
+                case DATABASE -> EnumSet.of(Right.CREATE, Right.TEMPORARY, Right.CONNECT);
+            };
         }
     }
 

@@ -1,21 +1,32 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.api.ScramVerifier;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A role beside the superuser: something to own objects and to be granted rights.
+/// A role of the cluster. The built-in ones are not stored, but for the first superuser once it was altered.
 ///
 /// @param connectionLimit -1 for none
 /// @param validUntil of its password, as text of `timestamptz`; null for ever
 /// @param memberships in other roles
+/// @param password null if it has none
+/// @param defaultRights for the objects that it creates
+/// @param settings the defaults of its sessions by database oid, 0 for all databases
 public record RoleDescriptor(
         long oid,
         String name,
         Set<Attribute> attributes,
         int connectionLimit,
         @Nullable String validUntil,
-        List<Membership> memberships) {
+        List<Membership> memberships,
+        @Nullable ScramVerifier password,
+        List<DefaultRights> defaultRights,
+        Map<Long, Map<String, String>> settings) {
     /// The order is that of the stored bits.
     public enum Attribute {
         SUPERUSER,
@@ -30,28 +41,131 @@ public record RoleDescriptor(
     /// @param admin whether the member may make others members
     public record Membership(long role, boolean admin) {}
 
+    /// An entry of ALTER DEFAULT PRIVILEGES. It has no effect once its database or schema is gone.
+    ///
+    /// @param namespace 0 for the whole database; then `grants` replace the usual ones, else they add to them
+    public record DefaultRights(
+            long oid,
+            long database,
+            long namespace,
+            RightsDescriptor.Kind kind,
+            List<RightsDescriptor.Grant> grants) {
+        public DefaultRights {
+            grants = List.copyOf(grants);
+        }
+
+        public boolean appliesIn(Schema schema) {
+            return database == schema.databaseOid()
+                    && (namespace == 0
+                            || schema.namespaces().stream()
+                                    .anyMatch(each -> each.oid() == namespace));
+        }
+    }
+
     public RoleDescriptor {
         attributes = Set.copyOf(attributes);
         memberships = List.copyOf(memberships);
+        defaultRights = List.copyOf(defaultRights);
+        settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+    }
+
+    /// A role with nothing but attributes.
+    public static RoleDescriptor of(long oid, String name, Set<Attribute> attributes) {
+        return new RoleDescriptor(
+                oid, name, attributes, -1, null, List.of(), null, List.of(), Map.of());
+    }
+
+    public boolean has(Attribute attribute) {
+        return attributes.contains(attribute);
     }
 
     public RoleDescriptor withName(String newName) {
-        return RecordCopy.of(this).set(RoleDescriptor::name).to(newName).build();
+        return new RoleDescriptor(
+                oid,
+                newName,
+                attributes,
+                connectionLimit,
+                validUntil,
+                memberships,
+                password,
+                defaultRights,
+                settings);
     }
 
     public RoleDescriptor withMemberships(List<Membership> newMemberships) {
-        return RecordCopy.of(this).set(RoleDescriptor::memberships).to(newMemberships).build();
+        return new RoleDescriptor(
+                oid,
+                name,
+                attributes,
+                connectionLimit,
+                validUntil,
+                newMemberships,
+                password,
+                defaultRights,
+                settings);
     }
 
     public RoleDescriptor withOptions(
             Set<Attribute> newAttributes, int newConnectionLimit, @Nullable String newValidUntil) {
-        return RecordCopy.of(this)
-                .set(RoleDescriptor::attributes)
-                .to(newAttributes)
-                .set(RoleDescriptor::connectionLimit)
-                .to(newConnectionLimit)
-                .set(RoleDescriptor::validUntil)
-                .to(newValidUntil)
-                .build();
+        return new RoleDescriptor(
+                oid,
+                name,
+                newAttributes,
+                newConnectionLimit,
+                newValidUntil,
+                memberships,
+                password,
+                defaultRights,
+                settings);
+    }
+
+    public RoleDescriptor withPassword(@Nullable ScramVerifier newPassword) {
+        return new RoleDescriptor(
+                oid,
+                name,
+                attributes,
+                connectionLimit,
+                validUntil,
+                memberships,
+                newPassword,
+                defaultRights,
+                settings);
+    }
+
+    public RoleDescriptor withDefaultRights(List<DefaultRights> newDefaults) {
+        return new RoleDescriptor(
+                oid,
+                name,
+                attributes,
+                connectionLimit,
+                validUntil,
+                memberships,
+                password,
+                newDefaults,
+                settings);
+    }
+
+    /// @param database 0 for all
+    public Map<String, String> settingsIn(long database) {
+        return settings.getOrDefault(database, Map.of());
+    }
+
+    public RoleDescriptor withSettings(long database, Map<String, String> values) {
+        Map<Long, Map<String, String>> changed = new TreeMap<>(settings);
+        if (values.isEmpty()) {
+            changed.remove(database);
+        } else {
+            changed.put(database, Collections.unmodifiableMap(new LinkedHashMap<>(values)));
+        }
+        return new RoleDescriptor(
+                oid,
+                name,
+                attributes,
+                connectionLimit,
+                validUntil,
+                memberships,
+                password,
+                defaultRights,
+                changed);
     }
 }

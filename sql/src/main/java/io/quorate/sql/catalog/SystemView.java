@@ -34,6 +34,8 @@ public record SystemView(
 
     /// What a view may look at.
     ///
+    /// @param role the oid of the reader's
+    /// @param privileges the database with the newest privileges, which may be newer than `schema`
     /// @param settings the session's, in the order of their names
     /// @param prepared the session's, as `settings`
     /// @param sessions those of the cluster
@@ -41,7 +43,8 @@ public record SystemView(
     /// @param nowMicros when the transaction began; microseconds since 2000-01-01 UTC
     public record SystemContext(
             Schema schema,
-            String user,
+            long role,
+            Schema privileges,
             Supplier<List<Setting>> settings,
             Supplier<List<PreparedStatement>> prepared,
             Supplier<List<OpenCursor>> cursors,

@@ -7,6 +7,8 @@ import java.util.List;
 ///
 /// @param checkOption of WITH CHECK OPTION
 /// @param updatable whether rows can be changed through it
+/// @param isSecurityBarrier whether a reader's conditions apply only after the view's own
+/// @param isSecurityInvoker whether its query needs the reader's privileges instead of the owner's
 public record ViewDescriptor(
         long oid,
         String schema,
@@ -14,7 +16,9 @@ public record ViewDescriptor(
         List<ViewColumn> columns,
         StoredQuery query,
         CheckOption checkOption,
-        boolean updatable)
+        boolean updatable,
+        boolean isSecurityBarrier,
+        boolean isSecurityInvoker)
         implements Relation {
     /// Which new rows a change through the view may make.
     public enum CheckOption {

@@ -18,7 +18,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
-import io.quorate.sql.ddl.role.Grants;
+import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -70,14 +70,8 @@ public final class DdlExecutor {
     private final MaterializedViews materialized;
     private final UserTypes types;
     private final PartitionChanges partitions;
-    private final Roles roles;
-    private final Grants grants;
 
-    /// @param superuser the name of the role that owns what nobody else does
-    public DdlExecutor(
-            SchemaManager manager, ClusterMeta meta, RegionClient regions, String superuser) {
-        roles = new Roles(meta, superuser);
-        grants = new Grants(roles);
+    public DdlExecutor(SchemaManager manager, ClusterMeta meta, RegionClient regions) {
 
         this.meta = meta;
         views = new Views(meta);
@@ -85,9 +79,7 @@ public final class DdlExecutor {
         types = new UserTypes(meta);
         partitions = new PartitionChanges(meta);
         indexes = new IndexChanges(meta);
-        tables =
-                new TableChanges(
-                        meta, indexes, new RegionAdmin(manager.env(), regions, meta), grants);
+        tables = new TableChanges(meta, indexes, new RegionAdmin(manager.env(), regions, meta));
     }
 
     /// CREATE TABLE; null where IF NOT EXISTS found one, and for a partition.
@@ -203,41 +195,7 @@ public final class DdlExecutor {
 
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
-        return switch (statement) {
-            case RoleStatement.CreateRole create -> {
-                roles.create(create, session);
-                yield "CREATE ROLE";
-            }
-            case RoleStatement.AlterRole alter -> {
-                roles.alter(alter, session);
-                yield "ALTER ROLE";
-            }
-            case RoleStatement.RenameRole rename -> {
-                roles.rename(rename, session);
-                yield "ALTER ROLE";
-            }
-            case RoleStatement.DropRole drop -> {
-                roles.drop(drop, session);
-                yield "DROP ROLE";
-            }
-            case RoleStatement.GrantRoles grant -> {
-                roles.grant(grant, session);
-                yield grant.revoke() ? "REVOKE ROLE" : "GRANT ROLE";
-            }
-            case RoleStatement.GrantRights grant -> {
-                grants.grant(grant, session);
-                yield grant.revoke() ? "REVOKE" : "GRANT";
-            }
-            case RoleStatement.Owned owned -> {
-                grants.owned(owned, session);
-                yield owned.receiver() == null ? "DROP OWNED" : "REASSIGN OWNED";
-            }
-            case RoleStatement.AlterSetting setting ->
-                    throw DdlErrors.unsupported(
-                            "a setting of a role or database", setting.position());
-            case RoleStatement.DefaultPrivileges rights ->
-                    throw DdlErrors.unsupported("ALTER DEFAULT PRIVILEGES", rights.position());
-        };
+        return Roles.run(statement, drop -> drop(drop, session), session);
     }
 
     /// ALTER TABLE; does nothing where IF EXISTS found none.
@@ -245,16 +203,26 @@ public final class DdlExecutor {
         if (statement.actions().getFirst() instanceof AlterAction.OwnerTo change
                 && statement.actions().size() == 1
                 && !statement.ifExists()) {
-            grants.changeOwner(statement.kind(), statement.name(), change.owner(), session);
+            Ownership.change(statement.kind(), statement.name(), change.owner(), session);
             return;
         }
         if (statement.actions().getFirst() instanceof AlterAction.AttachPartition attach) {
-            partitions.attach(attach, statement.name(), session);
+            Ownership.keep(
+                    attach.table(),
+                    session,
+                    () -> partitions.attach(attach, statement.name(), session));
             return;
         }
         if (statement.actions().getFirst() instanceof AlterAction.DetachPartition detach) {
-            partitions.detach(
-                    detach, statement.name(), table -> createTable(table, session), session);
+            Ownership.keep(
+                    detach.table(),
+                    session,
+                    () ->
+                            partitions.detach(
+                                    detach,
+                                    statement.name(),
+                                    table -> createTable(table, session),
+                                    session));
             return;
         }
         if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
@@ -352,12 +320,12 @@ public final class DdlExecutor {
             ObjectStatement.CreateSchema statement, DdlSession session) {
         Name authorization = statement.authorization();
         if (authorization != null) {
-            roles.oid(authorization, session.changes().known());
+            Roles.resolve(authorization, session);
         }
         String name = Namespaces.create(statement, meta, session);
         NamespaceDescriptor made = name == null ? null : session.changes().known().namespace(name);
         if (made != null && authorization != null) {
-            grants.changeOwner(made.oid(), authorization, session);
+            Ownership.change(made.oid(), authorization, session);
         }
         return name;
     }
@@ -399,7 +367,7 @@ public final class DdlExecutor {
         }
         if (statement.kind() == ObjectKind.SCHEMA
                 && statement.action() instanceof AlterAction.OwnerTo change) {
-            grants.changeOwner(statement.kind(), statement.name(), change.owner(), session);
+            Ownership.change(statement.kind(), statement.name(), change.owner(), session);
             return;
         }
         if (statement.kind() == ObjectKind.TYPE || statement.kind() == ObjectKind.DOMAIN) {
@@ -414,7 +382,7 @@ public final class DdlExecutor {
                     return;
                 }
                 case AlterAction.OwnerTo change -> {
-                    grants.changeOwner(statement.kind(), name, change.owner(), session);
+                    Ownership.change(statement.kind(), name, change.owner(), session);
                     return;
                 }
                 default -> {
@@ -424,11 +392,6 @@ public final class DdlExecutor {
         }
         throw DdlErrors.unsupported(
                 "this form of ALTER " + statement.kind().sql(), statement.position());
-    }
-
-    /// Gives an object, of any kind, to a role.
-    public void changeOwner(long object, Name owner, DdlSession session) {
-        grants.changeOwner(object, owner, session);
     }
 
     public void comment(ObjectStatement.CommentOn statement, DdlSession session) {

@@ -35,7 +35,7 @@ final class Views {
 
     /// @param place the schema where the view goes
     void create(CreateView statement, String place, DdlSession session) {
-        checkOptions(statement, session);
+        checkOptions(statement);
         SchemaTransaction changes = session.changes();
         Schema schema = changes.open();
         String name = statement.name().last();
@@ -54,7 +54,9 @@ final class Views {
                         columns,
                         bound.query(),
                         checkOption(statement),
-                        false);
+                        false,
+                        isOn(statement, "security_barrier"),
+                        isOn(statement, "security_invoker"));
         changes.put(withUpdatable(view, session));
         // Once more as it will be read: it must not be inside itself.
         session.definitions().query(view.query());
@@ -89,6 +91,14 @@ final class Views {
             return view;
         }
         throw Renames.dropped(found.name());
+    }
+
+    private static boolean isOn(CreateView statement, String name) {
+        return statement.options().stream()
+                .anyMatch(option ->
+                        option.name().equals(name)
+                                && (option.value() == null
+                                        || option.text().matches("(?i)t.*|y.*|on|1")));
     }
 
     /// That of WITH CHECK OPTION, or of the option that says the same.
@@ -147,7 +157,7 @@ final class Views {
         return becomesTemporary ? temporary.namespace() : place;
     }
 
-    private static void checkOptions(CreateView statement, DdlSession session) {
+    private static void checkOptions(CreateView statement) {
         int position = statement.position();
         if (statement.recursive()) {
             throw DdlErrors.unsupported("CREATE RECURSIVE VIEW", position);
@@ -166,8 +176,6 @@ final class Views {
                                         + "\": "
                                         + option.text());
                     }
-                    // They say who may see what, and whoever reads may see everything.
-                    session.notice("01000", "\"" + option.name() + "\" has no effect");
                 }
                 default ->
                         throw new QuorateException(

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.RowRecheck;
 import io.quorate.sql.exec.expression.PlanCompiler;
@@ -17,15 +18,26 @@ import java.util.function.Function;
 public final class CompiledPlan {
     private final PhysicalPlan physical;
     private final Evaluators evaluators;
+    private final RequiredPrivileges privileges;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
     public CompiledPlan(PhysicalPlan physical) {
+        this(physical, RequiredPrivileges.NONE);
+    }
+
+    /// @param privileges for the session to check before each run
+    public CompiledPlan(PhysicalPlan physical, RequiredPrivileges privileges) {
+        this.privileges = privileges;
         this.physical = physical;
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
     }
 
     public PhysicalPlan physical() {
         return physical;
+    }
+
+    public RequiredPrivileges privileges() {
+        return privileges;
     }
 
     /// Whether its rows can be computed as they are fetched, with no restart.

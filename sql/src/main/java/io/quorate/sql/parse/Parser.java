@@ -1,5 +1,6 @@
 package io.quorate.sql.parse;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
@@ -17,6 +18,14 @@ public final class Parser {
 
     /// The text of a client: all statements between semicolons; none for a text of blanks, comments and semicolons.
     public static List<ParsedStatement> parseScript(String sql) {
+        try {
+            return statements(sql);
+        } catch (QuorateException error) {
+            throw PasswordText.redacted(error, sql);
+        }
+    }
+
+    private static List<ParsedStatement> statements(String sql) {
         Tokens tokens = new Tokens(sql, true);
         Grammar grammar = new Grammar(tokens);
         List<ParsedStatement> statements = new ArrayList<>();

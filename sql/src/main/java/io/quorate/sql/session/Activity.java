@@ -5,6 +5,7 @@ import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.activity.SessionActivity.State;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.parse.PasswordText;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ final class Activity {
                 micros(now.queryNanos(), nowNanos, nowMicros),
                 micros(now.sinceNanos(), nowNanos, nowMicros),
                 now.state(),
-                now.query());
+                PasswordText.redacted(now.query()));
     }
 
     private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {

@@ -5,10 +5,14 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
@@ -17,6 +21,7 @@ import io.quorate.sql.sequence.SequenceCache;
 import io.quorate.sql.session.locking.AdvisoryLocks;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -165,12 +170,12 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public String currentUser() {
-        return session.user();
+        return session.roles().currentUserName();
     }
 
     @Override
     public String sessionUser() {
-        return session.user();
+        return session.roles().sessionUserName();
     }
 
     @Override
@@ -202,7 +207,8 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public boolean cancelSession(int processId) {
-        return isSession(processId, services.sessions().cancel(processId));
+        return isSession(
+                processId, maySignal(processId, false) && services.sessions().cancel(processId));
     }
 
     @Override
@@ -211,7 +217,8 @@ final class CallEnvironment implements CallContext, CatalogLookup {
             throw new QuorateException(
                     ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");
         }
-        if (!isSession(processId, services.sessions().end(processId))) {
+        if (!isSession(
+                processId, maySignal(processId, true) && services.sessions().end(processId))) {
             return false;
         }
         Clock clock = services.env().clock();
@@ -229,6 +236,20 @@ final class CallEnvironment implements CallContext, CatalogLookup {
                             .formatted(processId, timeoutMillis));
         }
         return timeoutMillis == 0;
+    }
+
+    /// False if no node that answers has the session; throws if it is not the role's to interrupt.
+    private boolean maySignal(int processId, boolean terminates) {
+        if (session.principal().isSuperuser()) {
+            return true;
+        }
+        for (SessionActivity other : services.sessions().all()) {
+            if (other.processId() == processId) {
+                session.principal().requireSignal(other.user(), terminates);
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isSession(int processId, boolean isFound) {
@@ -270,6 +291,9 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public long nextSequenceValue(long sequenceOid) {
+        if (!isIdentityOfChanged(sequence(sequenceOid))) {
+            requireEither(Right.USAGE, Right.UPDATE, sequenceOid);
+        }
         requireWritable("nextval()", sequenceOid);
         long value = sequences.next(sequence(sequenceOid));
         drawn.put(sequenceOid, value);
@@ -279,6 +303,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public long currentSequenceValue(long sequenceOid) {
+        requireEither(Right.USAGE, Right.SELECT, sequenceOid);
         Long value = drawn.get(sequenceOid);
         if (value == null) {
             throw new QuorateException(
@@ -292,6 +317,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public void setSequenceValue(long sequenceOid, long value, boolean called) {
+        session.principal().require(Right.UPDATE, Securable.of(sequence(sequenceOid)));
         requireWritable("setval()", sequenceOid);
         sequences.set(sequence(sequenceOid), value, called);
         if (called) {
@@ -318,8 +344,16 @@ final class CallEnvironment implements CallContext, CatalogLookup {
             return new Interval(0, 0, transactions.readLagNanos() / 1_000);
         }
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
+            requireEither(Right.USAGE, Right.SELECT, oid);
             SequencePosition at = services.sequences().position(sequence(oid));
             return at.called() ? (Long) at.value() : null;
+        }
+        if (PrivilegeFunctions.answers(function)) {
+            return new PrivilegeFunctions(
+                            schema,
+                            services.catalogFunctions().names(schema, session.searchPath()),
+                            session.principal())
+                    .call(function, arguments);
         }
         if (RelationSizes.answers(function)) {
             return new RelationSizes(services.regions(), schema).call(function, arguments);
@@ -335,6 +369,23 @@ final class CallEnvironment implements CallContext, CatalogLookup {
             case ABORTED -> "aborted";
             case IN_PROGRESS -> "in progress";
         };
+    }
+
+    /// Whoever may write a table needs no privilege on the sequences of its identity columns.
+    private boolean isIdentityOfChanged(SequenceDescriptor sequence) {
+        for (TableDescriptor table : session.changedTables()) {
+            if (sequence.isIdentityOf(table)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void requireEither(Right one, Right other, long sequenceOid) {
+        Securable sequence = Securable.of(sequence(sequenceOid));
+        if (!session.principal().has(one, sequence)) {
+            session.principal().require(other, sequence);
+        }
     }
 
     private void requireWritable(String function, long sequenceOid) {

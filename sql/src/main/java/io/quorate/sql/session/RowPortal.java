@@ -103,6 +103,8 @@ final class RowPortal implements QueryPortal {
             }
             isFine = true;
             return done ? new Outcome.Complete(tag()) : new Outcome.Suspended();
+        } catch (QuorateException error) {
+            throw session.visible(error);
         } finally {
             if (!isFine) {
                 close();

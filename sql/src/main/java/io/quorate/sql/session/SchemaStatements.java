@@ -1,14 +1,23 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -20,6 +29,8 @@ import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DefinitionUpgrade;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
@@ -68,6 +79,9 @@ final class SchemaStatements implements DdlSession {
     private final TransactionState transactions;
     private @Nullable String schemaBeingMade;
 
+    /// Gives owners to what the running statement has created so far.
+    private Runnable adopter = () -> {};
+
     SchemaStatements(SqlSession session, Services services, TransactionState transactions) {
         this.session = session;
         this.services = services;
@@ -76,6 +90,28 @@ final class SchemaStatements implements DdlSession {
 
     /// Returns the command tag.
     String run(TableStatement statement) {
+        return authorized(statement, () -> carryOut(statement));
+    }
+
+    String run(ObjectStatement statement) {
+        return authorized(statement, () -> carryOut(statement));
+    }
+
+    /// Checks the statement against the schema that it changes, again if it restarts, and gives what it creates to
+    /// the session's role.
+    private String authorized(Statement statement, Supplier<String> work) {
+        Schema before = changes().known();
+        session.authorize(statement, before, searchPath());
+        // The statement's expressions could change the role.
+        long creator = principal().oid();
+        adopter = () -> Ownership.adopt(creator, before, services.schemas().catalog(), this);
+        Runnable adopt = adopter;
+        String tag = work.get();
+        adopt.run();
+        return tag;
+    }
+
+    private String carryOut(TableStatement statement) {
         begin(
                 switch (statement) {
                     case TableStatement.CreateTable create ->
@@ -106,6 +142,17 @@ final class SchemaStatements implements DdlSession {
 
     String run(RoleStatement statement) {
         begin(false);
+        session.authorize(statement, changes().known(), searchPath());
+        if (statement instanceof RoleStatement.AlterSetting alter && alter.role() != null) {
+            SettingStatements settings =
+                    new SettingStatements(session, session.settings(), transactions);
+            Roles.alterSettings(
+                    alter.role(),
+                    alter.database(),
+                    defaults -> settings.changedDefaults(defaults, alter.setting()),
+                    this);
+            return "ALTER ROLE";
+        }
         if (statement instanceof RoleStatement.AlterSetting alter
                 && alter.role() == null
                 && alter.database() != null) {
@@ -159,10 +206,12 @@ final class SchemaStatements implements DdlSession {
 
     /// The new table; null where IF NOT EXISTS found one.
     @Nullable TableDescriptor createTable(TableStatement.CreateTable create) {
-        return services.ddl().createTable(create, this);
+        TableDescriptor table = services.ddl().createTable(create, this);
+        adopter.run();
+        return table;
     }
 
-    String run(ObjectStatement statement) {
+    private String carryOut(ObjectStatement statement) {
         begin(
                 switch (statement) {
                     case ObjectStatement.CreateView create ->
@@ -240,7 +289,12 @@ final class SchemaStatements implements DdlSession {
                 yield "CREATE DOMAIN";
             }
             case ObjectStatement.RefreshMaterializedView refresh -> {
-                ddl.refresh(refresh, this);
+                session.roles()
+                        .actAs(
+                                Acls.owner(
+                                        changes().known(),
+                                        requireRelation(refresh.name(), changes().known()).oid()),
+                                () -> ddl.refresh(refresh, this));
                 yield "REFRESH MATERIALIZED VIEW";
             }
             case ObjectStatement.AlterSequence alter -> {
@@ -249,7 +303,7 @@ final class SchemaStatements implements DdlSession {
             }
             case ObjectStatement.CreateDatabase create -> {
                 refuseInBlock("CREATE DATABASE");
-                databases().create(create, (oid, owner) -> ddl.changeOwner(oid, owner, this));
+                databases().create(create, (oid, owner) -> Ownership.change(oid, owner, this));
                 yield "CREATE DATABASE";
             }
             case ObjectStatement.AlterDatabase alter -> {
@@ -258,6 +312,13 @@ final class SchemaStatements implements DdlSession {
             }
             case ObjectStatement.DropDatabase drop -> {
                 refuseInBlock("DROP DATABASE");
+                DatabaseDescriptor dropped =
+                        changes().known().catalog().database(drop.name().text());
+                if (drop.force() && dropped != null && !principal().isSuperuser()) {
+                    services.sessions()
+                            .in(dropped.oid())
+                            .forEach(other -> principal().requireSignal(other.user(), true));
+                }
                 databases().drop(drop);
                 yield "DROP DATABASE";
             }
@@ -283,7 +344,7 @@ final class SchemaStatements implements DdlSession {
         switch (alter.action()) {
             case AlterAction.RenameTo rename -> databases().rename(name, rename.name().text());
             case AlterAction.OwnerTo change ->
-                    services.ddl().changeOwner(databases().open(name).oid(), change.owner(), this);
+                    Ownership.change(databases().open(name).oid(), change.owner(), this);
             default -> throw Utilities.unsupported("this form of ALTER DATABASE", alter.position());
         }
     }
@@ -312,6 +373,16 @@ final class SchemaStatements implements DdlSession {
         if (name == null) {
             return;
         }
+        adopter.run();
+        NamespaceDescriptor made =
+                Check.present(changes().known().namespace(name), "it was just created");
+        session.roles()
+                .actAs(
+                        Acls.owner(changes().known(), made.oid()),
+                        () -> createElements(create, name));
+    }
+
+    private void createElements(ObjectStatement.CreateSchema create, String name) {
         schemaBeingMade = name;
         try {
             for (Statement element : create.elements()) {
@@ -362,14 +433,21 @@ final class SchemaStatements implements DdlSession {
                         + " AS "
                         + AstPrinter.type(nameOf(type))
                         + ")";
-        @Nullable Object[] row = firstRow(sql);
+        // The client wrote the expression, and it may hold subqueries.
+        Schema schema = transactions.schema();
+        @Nullable Object[] row =
+                firstRow(session.plan(Parser.parseStatement(sql), schema, List.of()), schema);
         return row == null ? null : row[0];
     }
 
     @Override
     public @Nullable Object @Nullable [] firstRow(String sql) {
         Schema schema = transactions.schema();
-        CompiledPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
+        return firstRow(
+                session.planUnchecked(Parser.parseStatement(sql), schema, List.of()), schema);
+    }
+
+    private @Nullable Object @Nullable [] firstRow(CompiledPlan plan, Schema schema) {
         try (Execution execution = plan.start(context(schema))) {
             return execution.next();
         }
@@ -378,7 +456,7 @@ final class SchemaStatements implements DdlSession {
     @Override
     public void change(String sql) {
         Schema schema = transactions.schema();
-        CompiledPlan plan = session.plan(Parser.parseStatement(sql), schema, List.of());
+        CompiledPlan plan = session.planUnchecked(Parser.parseStatement(sql), schema, List.of());
         try (Execution execution = plan.start(context(schema))) {
             while (execution.next() != null) {
                 Cancellation.check();
@@ -388,15 +466,23 @@ final class SchemaStatements implements DdlSession {
 
     @Override
     public Execution run(StoredQuery query) {
-        return new CompiledPlan(services.planner().plan(definitions().query(query)))
-                .start(context(transactions.schema()));
+        return start(
+                services.binder().bindWithPrivileges(query, bindContext()), transactions.schema());
     }
 
     Execution run(Query query, List<String> searchPath) {
         Schema schema = transactions.schema();
         BindContext context = new BindContext(schema, searchPath, session.format());
-        return new CompiledPlan(
-                        services.planner().plan(services.binder().bind(query, context, List.of())))
+        return start(
+                services.binder()
+                        .bindWithPrivileges(query, context, List.of(), OpenLiterals.none()),
+                schema);
+    }
+
+    private Execution start(Binder.Bound bound, Schema schema) {
+        return session.authorize(
+                        new CompiledPlan(
+                                services.planner().plan(bound.statement()), bound.privileges()))
                 .start(context(schema));
     }
 
@@ -493,6 +579,21 @@ final class SchemaStatements implements DdlSession {
     }
 
     @Override
+    public Principal principal() {
+        return session.principal();
+    }
+
+    @Override
+    public RandomSource random() {
+        return services.env().random();
+    }
+
+    @Override
+    public void warn(String sqlState, String message) {
+        session.notice(new Notice("WARNING", sqlState, message, null, null));
+    }
+
+    @Override
     public SessionFormat format() {
         return session.format();
     }
@@ -552,6 +653,15 @@ final class SchemaStatements implements DdlSession {
 
     /// What only this transaction knows, it has to look at and keep by itself.
     private void analyze(TableDescriptor table, Set<Integer> columnIds) {
+        if (!principal().owns(Securable.of(table))
+                && !principal().owns(Securable.of(transactions.schema().database()))) {
+            warn(
+                    "01000",
+                    "skipping \""
+                            + table.name()
+                            + "\" --- only table or database owner can analyze it");
+            return;
+        }
         boolean isOwn = Schema.isTemporary(table.schema());
         if (isOwn || transactions.changesSchema()) {
             begin(isOwn);

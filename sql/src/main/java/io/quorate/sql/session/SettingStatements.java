@@ -36,9 +36,7 @@ final class SettingStatements {
 
     String set(SessionStatement.Set set) {
         String name = set.name().toLowerCase(Locale.ROOT);
-        if (isRole(name)) {
-            return setRole(set);
-        }
+
         if (set.local()) {
             session.warnOutsideBlock("SET LOCAL");
         } else if (Settings.TRANSACTION_MODES.contains(name)) {
@@ -92,7 +90,7 @@ final class SettingStatements {
     String reset(String name) {
         if (name.equals("all")) {
             settings.resetAll();
-        } else if (!isRole(name)) {
+        } else {
             change(name, null, false);
         }
         return "RESET";
@@ -175,22 +173,5 @@ final class SettingStatements {
         return BigDecimal.valueOf(interval.micros())
                 .divide(BigDecimal.valueOf(DateTimes.MICROS_PER_HOUR), MathContext.DECIMAL64)
                 .toPlainString();
-    }
-
-    /// Only the superuser can act in a session; naming that role, or none, is accepted.
-    private String setRole(SessionStatement.Set set) {
-        for (SessionStatement.SettingValue value : set.values()) {
-            if (value instanceof SessionStatement.SettingValue.Text text
-                    && !text.text().equals("none")
-                    && !text.text().equals(session.user())) {
-                if (transactions.schema().role(text.text()) != null) {
-                    throw Utilities.unsupported("acting as another role", set.position());
-                }
-                throw new QuorateException(
-                        ErrorCode.INVALID_PARAMETER_VALUE,
-                        "role \"" + text.text() + "\" does not exist");
-            }
-        }
-        return "SET";
     }
 }

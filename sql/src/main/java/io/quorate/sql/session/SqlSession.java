@@ -8,17 +8,24 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.access.ErrorDetails;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -36,9 +43,11 @@ import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.portal.EmptyPortal;
 import io.quorate.sql.session.service.Cancels;
+import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.service.Workspaces;
 import io.quorate.sql.session.setting.DerivedSettings;
+import io.quorate.sql.session.setting.SessionRoles;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.type.SessionFormat;
@@ -65,7 +74,9 @@ public final class SqlSession implements Session {
     private static final int NOTICE_BYTES = 256;
 
     private final Services services;
-    private final String user;
+    private final RoleDescriptor login;
+    private final long database;
+    private final SessionRoles roles;
     private final int processId;
     private final Runnable onClose;
     private final Settings settings;
@@ -84,13 +95,19 @@ public final class SqlSession implements Session {
     private List<Notice> notices = new ArrayList<>();
     private boolean syncExpected;
 
+    /// False while the login rests on a catalog that may have been outdated.
+    private boolean isLoginConfirmed;
+
+    /// The tables that the last statement with a plan writes.
+    private List<TableDescriptor> changedTables = List.of();
+
     /// Whether a message of several statements is running; they form an implicit transaction block.
     private boolean inImplicitBlock;
 
     /// @param database its oid
     public SqlSession(
             Services services,
-            String user,
+            RoleDescriptor login,
             long database,
             int processId,
             Map<String, String> startSettings,
@@ -98,7 +115,8 @@ public final class SqlSession implements Session {
             Runnable onClose) {
         this.services = services;
         this.cancels = new Cancels(services.env());
-        this.user = user;
+        this.login = login;
+        this.database = database;
         this.processId = processId;
         this.onClose = onClose;
         Schema schema = services.schemas().catalog().schema(database);
@@ -108,21 +126,23 @@ public final class SqlSession implements Session {
         settings =
                 new Settings(
                         Map.of(
-                                "session_authorization",
-                                user,
                                 "max_connections",
                                 Integer.toString(services.limits().connectionsMax())),
                         this::notice,
                         memory.state());
+        roles = new SessionRoles(settings, this::newestSchema, login);
+        isLoginConfirmed = services.schemas().leases().isLeased(schema.catalog());
         try {
             schema.database().settings().forEach(settings::start);
+            login.settingsIn(0).forEach(settings::start);
+            login.settingsIn(database).forEach(settings::start);
             startSettings.forEach(settings::start);
         } catch (RuntimeException refused) {
             memory.close();
             throw refused;
         }
         activity = new Activity(services.env().clock(), client, applicationName());
-        derived = new DerivedSettings(settings, services.catalogFunctions()::names, user);
+        derived = new DerivedSettings(settings, services.catalogFunctions()::names, roles);
         workspaces = new Workspaces(services, settings);
 
         transactions =
@@ -158,8 +178,10 @@ public final class SqlSession implements Session {
 
     /// What it does now. For any thread.
     public SessionActivity activity() {
+        RoleDescriptor now =
+                RoleDirectory.find(services.schemas().catalog().schema(database), login.oid());
         return activity.told(
-                processId, transactions.temporary().database(), user, calls.clockMicros());
+                processId, database, (now == null ? login : now).name(), calls.clockMicros());
     }
 
     /// Ends its client's connection. From any thread.
@@ -185,6 +207,8 @@ public final class SqlSession implements Session {
 
     @Override
     public Map<String, String> reportedSettings() {
+        // This brings `is_superuser` up to date.
+        roles.principal();
         return settings.reported();
     }
 
@@ -323,7 +347,7 @@ public final class SqlSession implements Session {
         }
         if (isRowStatement(statement)) {
             Schema schema = transactions.schema();
-            CompiledPlan plan = plan(statement, schema, declaredTypes);
+            CompiledPlan plan = planUnchecked(statement, schema, declaredTypes);
             return StatementHandle.ofRows(this, statement, text, declaredTypes, plan, schema);
         }
         return StatementHandle.ofUtility(this, statement, text, utilities.columnsOf(statement));
@@ -424,6 +448,8 @@ public final class SqlSession implements Session {
                 limitTime();
                 transactions.commit();
             }
+        } catch (QuorateException error) {
+            throw visible(error);
         } finally {
             workspaces.endStatements();
             activity.rests(transactions.status(), applicationName());
@@ -502,15 +528,50 @@ public final class SqlSession implements Session {
         }
     }
 
-    public String user() {
-        return user;
+    SessionRoles roles() {
+        return roles;
+    }
+
+    Principal principal() {
+        return roles.principal();
+    }
+
+    /// Where privileges are looked up: unlike rows, they are never those of an older snapshot.
+    private Schema newestSchema() {
+        return transactions != null && transactions.changesSchema()
+                ? transactions.schema()
+                : services.schemas().catalog().schema(database);
+    }
+
+    /// Throws unless the session's role may run the plan.
+    CompiledPlan authorize(CompiledPlan plan) {
+        plan.privileges().check(roles.principal());
+        changedTables = plan.physical().changedTables();
+        return plan;
+    }
+
+    /// Throws unless the session's role may run a statement that has no plan.
+    void authorize(Statement statement, Schema schema, List<String> searchPath) {
+        new StatementPrivileges(schema, searchPath, roles.principal()).check(statement);
+    }
+
+    List<TableDescriptor> changedTables() {
+        return changedTables;
+    }
+
+    /// An error without the values that the session's role may not read.
+    QuorateException visible(QuorateException error) {
+        return ErrorDetails.visibleTo(
+                roles.principal(), error, transactions.schema(), changedTables);
     }
 
     /// What system views see of this session.
     SystemContext systemContext(Schema schema) {
+        Principal reader = roles.principal();
         return new SystemContext(
                 schema,
-                user,
+                reader.oid(),
+                reader.schema(),
                 settings::listed,
                 named::listed,
                 cursors::listed,
@@ -551,6 +612,19 @@ public final class SqlSession implements Session {
             disconnect();
             throw Catalog.databaseDropped();
         }
+        if (!isLoginConfirmed) {
+            confirmLogin(services.schemas().catalog());
+        }
+    }
+
+    private void confirmLogin(Catalog catalog) {
+        try {
+            Logins.confirm(login, catalog.schema(database));
+        } catch (QuorateException outdated) {
+            disconnect();
+            throw outdated;
+        }
+        isLoginConfirmed = services.schemas().leases().isLeased(catalog);
     }
 
     Workspaces workspaces() {
@@ -599,11 +673,11 @@ public final class SqlSession implements Session {
         return calls;
     }
 
-    /// The plan for one run.
+    /// The plan for one run, if the session's role may run it.
     ///
     /// @param values of the parameters, or of the literals that the plan leaves open
     CompiledPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
-        CompiledPlan generic = planOf(handle, schema);
+        CompiledPlan generic = authorize(planOf(handle, schema));
         return handle.choice()
                 .choose(
                         settings.forStatements().planCacheMode(),
@@ -622,7 +696,9 @@ public final class SqlSession implements Session {
     private BoundStatement boundOf(StatementHandle handle, Schema schema) {
         BoundStatement bound = handle.boundFor(schema, searchPath());
         if (bound == null) {
-            bound = bind(handle.statement(), schema, declaredOf(handle), OpenLiterals.none());
+            bound =
+                    bind(handle.statement(), schema, declaredOf(handle), OpenLiterals.none())
+                            .statement();
             handle.bound(bound);
         }
         return bound;
@@ -635,7 +711,7 @@ public final class SqlSession implements Session {
         if (known != null) {
             return known;
         }
-        CompiledPlan plan = plan(handle.statement(), schema, declaredOf(handle));
+        CompiledPlan plan = planUnchecked(handle.statement(), schema, declaredOf(handle));
         if (!handle.hasColumns(plan.physical().columns())) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -646,7 +722,14 @@ public final class SqlSession implements Session {
         return plan;
     }
 
+    /// A plan to run now, if the session's role may.
     CompiledPlan plan(Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
+        return authorize(planUnchecked(statement, schema, declaredTypes));
+    }
+
+    /// A plan that is checked before each run, or that the system runs for itself.
+    CompiledPlan planUnchecked(
+            Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
         return plan(statement, schema, declaredTypes, OpenLiterals.none());
     }
 
@@ -655,8 +738,10 @@ public final class SqlSession implements Session {
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
-        BoundStatement bound = bind(statement, schema, declaredTypes, literals);
-        return planning(statement, () -> new CompiledPlan(planner().plan(bound)));
+        Binder.Bound bound = bind(statement, schema, declaredTypes, literals);
+        return planning(
+                statement,
+                () -> new CompiledPlan(planner().plan(bound.statement()), bound.privileges()));
     }
 
     /// Planning changes nothing, so what breaks there is wrong with this statement only.
@@ -680,7 +765,7 @@ public final class SqlSession implements Session {
         return services.planner().with(derived.stages());
     }
 
-    private BoundStatement bind(
+    private Binder.Bound bind(
             Statement statement,
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
@@ -689,7 +774,9 @@ public final class SqlSession implements Session {
         BindContext context = new BindContext(schema, searchPath(), format());
         return planning(
                 statement,
-                () -> services.binder().bind(statement, context, declaredTypes, literals));
+                () ->
+                        services.binder()
+                                .bindWithPrivileges(statement, context, declaredTypes, literals));
     }
 
     /// How values are read and shown now.

@@ -135,6 +135,7 @@ final class Utilities {
         if (needsSchema(statement)) {
             session.refreshSchema();
         }
+        session.authorize(statement, transactions.schema(), session.searchPath());
         return switch (statement) {
             case TransactionStatement transaction -> done(transaction(transaction));
             case SessionStatement.Set set -> done(settings.set(set));
@@ -291,6 +292,7 @@ final class Utilities {
                             ErrorCode.ACTIVE_SQL_TRANSACTION,
                             "DISCARD ALL cannot run inside a transaction block");
                 }
+                settings.reset("session_authorization");
                 settings.reset("all");
                 session.calls().discardSequences();
                 session.named().clear();

@@ -49,7 +49,11 @@ final class UtilityPortal implements Portal {
         UtilityResult ran = result;
         if (ran == null) {
             session.beginRunning(handle.text());
-            ran = utilities.run(handle, parameters);
+            try {
+                ran = utilities.run(handle, parameters);
+            } catch (QuorateException error) {
+                throw session.visible(error);
+            }
             result = ran;
             if (ran instanceof UtilityResult.Delegated(Portal source)
                     && !typesOf(source).equals(typesOf(this))) {

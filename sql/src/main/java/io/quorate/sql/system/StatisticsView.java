@@ -1,7 +1,11 @@
 package io.quorate.sql.system;
 
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
@@ -23,21 +27,22 @@ final class StatisticsView {
     private static final double GROWING_SHARE = 0.1;
 
     private final RoutineNames routines;
-    private final String superuser;
 
-    StatisticsView(RoutineNames routines, String superuser) {
+    StatisticsView(RoutineNames routines) {
         this.routines = routines;
-        this.superuser = superuser;
     }
 
     void register(Contents contents) {
-        contents.ofSchema(Schema.PG_CATALOG, "pg_stats", this::columns);
+        contents.ofSession(Schema.PG_CATALOG, "pg_stats", this::columns);
     }
 
-    private void columns(Schema schema, RowSet rows) {
+    /// Statistics hold values, so they are for those who may read the column.
+    private void columns(SystemContext context, RowSet rows) {
+        Schema schema = context.schema();
+        Principal reader = Principal.of(context);
         SessionFormat format =
                 SessionFormat.DEFAULT.withNames(
-                        new CatalogNames(new ObjectIndex(schema), routines, superuser, List.of()));
+                        new CatalogNames(new ObjectIndex(schema), routines, List.of()));
         for (TableDescriptor table : schema.tables()) {
             TableStatistics statistics = table.statistics();
             if (statistics == null || statistics.rows() == 0) {
@@ -45,7 +50,8 @@ final class StatisticsView {
             }
             for (ColumnDescriptor column : table.visibleColumns()) {
                 ColumnStatistics known = statistics.column(column.id());
-                if (known != null) {
+                if (known != null
+                        && reader.hasOnColumn(Right.SELECT, Securable.of(table), column.id())) {
                     column(rows.row(), table, column, statistics.rows(), known, format);
                 }
             }

@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.informationschema.InformationColumns;
+import io.quorate.sql.system.informationschema.InformationPrivileges;
 import io.quorate.sql.system.informationschema.InformationSchema;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.ClassFamily;
@@ -46,13 +47,11 @@ import org.jspecify.annotations.Nullable;
 public final class SystemCatalog {
     private final Map<String, SystemView> views = new TreeMap<>();
     private final RoutineNames routines;
-    private final String superuser;
+
     private final Binder binder;
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
-    /// @param superuser the role that owns everything
-    public SystemCatalog(Metrics metrics, Functions functions, String superuser) {
-        this.superuser = superuser;
+    public SystemCatalog(Metrics metrics, Functions functions) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
         add(MetricsView.of(metrics));
@@ -66,22 +65,22 @@ public final class SystemCatalog {
                                 context.searchPath().get(),
                                 context.format().get()));
         TypeTable types = new TypeTable();
-        RoleFamily roles = new RoleFamily(superuser);
-        roles.register(contents);
-        new ClassFamily(shapes, types, roles).register(contents);
+        RoleFamily.register(contents);
+        new ClassFamily(shapes, types).register(contents);
         new IndexFamily(types).register(contents);
         new TypeFamily(types).register(contents);
         new RoutineFamily(functions).register(contents);
-        new ClusterFamily(roles).register(contents);
+        new ClusterFamily().register(contents);
         LockFamily.register(contents);
         SequenceFamily.register(contents);
         DependFamily.register(contents);
         PartitionFamily.register(contents);
         TimeZoneFamily.register(contents);
-        new StatisticsView(routines, superuser).register(contents);
-        new ListingFamily(shapes, superuser).register(contents);
-        new InformationSchema(shapes, superuser).register(contents);
+        new StatisticsView(routines).register(contents);
+        new ListingFamily(shapes).register(contents);
+        new InformationSchema(shapes).register(contents);
         new InformationColumns(shapes).register(contents);
+        InformationPrivileges.register(contents);
         shapes.forEach(shape -> add(contents.view(shape)));
         contents.checkAllUsed();
     }
@@ -127,7 +126,7 @@ public final class SystemCatalog {
     }
 
     private CatalogNames namesIn(Schema schema, List<String> searchPath) {
-        return new CatalogNames(objects.of(schema), routines, superuser, searchPath);
+        return new CatalogNames(objects.of(schema), routines, searchPath);
     }
 
     private Definitions definitions(Schema schema, List<String> searchPath, SessionFormat format) {

@@ -29,6 +29,13 @@ public final class RowTypes {
                                     new Field("isleaf", SqlType.BOOL),
                                     new Field("level", SqlType.INT4))),
                     new Anonymous(
+                            "privilege",
+                            List.of(
+                                    new Field("grantor", SqlType.OID),
+                                    new Field("grantee", SqlType.OID),
+                                    new Field("privilege_type", SqlType.TEXT),
+                                    new Field("is_grantable", SqlType.BOOL))),
+                    new Anonymous(
                             "option",
                             List.of(
                                     new Field("option_name", SqlType.TEXT),

@@ -3,6 +3,7 @@ package io.quorate.sql.query;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.metrics.Metrics;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
@@ -135,7 +136,8 @@ final class TestDatabase {
                 new TestCalls(),
                 new SystemView.SystemContext(
                         schema(),
-                        "quorate",
+                        RoleDirectory.SUPERUSER,
+                        schema(),
                         List::of,
                         List::of,
                         List::of,

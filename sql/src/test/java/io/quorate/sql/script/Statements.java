@@ -22,4 +22,9 @@ public final class Statements {
         }
         session.sync();
     }
+
+    /// What a session answers, in the notation of the session scripts.
+    public static List<String> answer(Session session, String sql) {
+        return SessionScriptTest.answer(session, sql);
+    }
 }

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// dropped column (number 3) and an index over two columns; and a table without a primary key.
 final class Fixture {
     static final String DATABASE = "quorate";
-    static final String SUPERUSER = "quorate";
 
     private static final long CUSTOMERS = 16_384;
     private static final long ORDERS = 16_390;
@@ -28,7 +27,7 @@ final class Fixture {
     private Fixture() {}
 
     static SystemCatalog catalog() {
-        return new SystemCatalog(new Metrics(), Functions.builtin(), SUPERUSER);
+        return new SystemCatalog(new Metrics(), Functions.builtin());
     }
 
     static Schema schema(SystemCatalog catalog) {

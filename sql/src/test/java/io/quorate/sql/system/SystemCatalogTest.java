@@ -3,6 +3,7 @@ package io.quorate.sql.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequencePosition;
@@ -172,7 +173,8 @@ class SystemCatalogTest {
         SystemContext context =
                 new SystemContext(
                         of,
-                        Fixture.SUPERUSER,
+                        RoleDirectory.SUPERUSER,
+                        of,
                         () -> List.of(setting),
                         () -> List.of(),
                         () -> List.of(),

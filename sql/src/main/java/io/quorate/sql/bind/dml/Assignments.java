@@ -15,6 +15,7 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -113,6 +114,7 @@ final class Assignments {
             Function<ExpressionBinder, Expr> valueOf) {
         int ordinal = target.ordinal(written);
         int position = target.position(ordinal, Target.Verb.UPDATE, written.position());
+        binding.needs(Right.UPDATE, target.named().oid(), target.number(ordinal));
         ColumnDescriptor column = table.columns().get(position);
         if (!written.accessors().isEmpty()) {
             assignPart(position, ordinal, written, valueOf);

@@ -17,6 +17,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SystemColumns;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
@@ -91,6 +92,7 @@ public final class ChangeBinder {
                         delete.using(),
                         delete.where(),
                         Target.Verb.DELETE);
+        binding.needs(Right.DELETE, source.target().named().oid(), 0);
         List<Output> returning = returning(delete.returning(), source);
         return new BoundDelete(
                 source.commonTables().ofWholeChange(),
@@ -119,7 +121,7 @@ public final class ChangeBinder {
         if (where != null) {
             Expr condition =
                     new ExpressionBinder(binding, scope, Place.WHERE).bindCondition(where, "WHERE");
-            rel = new Rel.Filter(rel, condition);
+            rel = new Rel.Filter(rel, changed.guarded(condition));
         }
         commonTables.sourceBound();
         return new Source(changed, rel, scope, commonTables);

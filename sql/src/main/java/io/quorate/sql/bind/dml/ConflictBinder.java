@@ -20,6 +20,7 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.DataStatement.ConflictTarget;
@@ -82,6 +83,12 @@ final class ConflictBinder {
                     "ON CONFLICT does not support deferrable unique constraints/exclusion constraints"
                             + " as arbiters",
                     0);
+        }
+        if (target instanceof ConflictTarget.Constraint && changed.named() == table) {
+            // The columns of the other form are read by naming them.
+            arbiters.getFirst()
+                    .columnIds()
+                    .forEach(id -> binding.needs(Right.SELECT, table.oid(), id));
         }
         if (clause.doNothing()) {
             return new BoundConflict(arbiters, target != null, false, List.of(), null);

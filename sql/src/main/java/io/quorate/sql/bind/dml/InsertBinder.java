@@ -24,6 +24,7 @@ import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.DataStatement;
@@ -69,6 +70,7 @@ public final class InsertBinder {
 
     public BoundInsert bind(DataStatement.Insert insert) {
         Target target = Targets.of(binding, queries, insert.table(), Target.Verb.INSERT);
+        binding.needs(Right.INSERT, target.named().oid(), 0);
         TableDescriptor table = target.table();
         CommonTables commonTables = new CommonTables(binding, queries, outer);
         Scope scope = commonTables.define(insert.with());
@@ -106,6 +108,7 @@ public final class InsertBinder {
 
     /// The only row of an INSERT … VALUES whose values stand over a row of `scope`.
     List<Expr> row(DataStatement.Insert insert, Target target, Scope scope) {
+        binding.needs(Right.INSERT, target.named().oid(), 0);
         TableDescriptor table = target.table();
         Query source = insert.source();
         return source != null && source.body() instanceof Query.Values values
@@ -125,11 +128,12 @@ public final class InsertBinder {
     /// The positions of the columns that values are given for.
     ///
     /// @param given how many values there are
-    private static int[] targets(DataStatement.Insert insert, Target target, int given) {
+    private int[] targets(DataStatement.Insert insert, Target target, int given) {
         List<Integer> positions = new ArrayList<>();
         if (insert.columns().isEmpty()) {
             for (int i = 0; i < Math.min(given, target.columns().size()); i++) {
                 positions.add(target.position(i, Target.Verb.INSERT, insert.position()));
+                binding.needs(Right.INSERT, target.named().oid(), target.number(i));
             }
         }
         for (DataStatement.Target written : insert.columns()) {
@@ -143,6 +147,8 @@ public final class InsertBinder {
                         written.position());
             }
             positions.add(position);
+            binding.needs(
+                    Right.INSERT, target.named().oid(), target.number(target.ordinal(written)));
         }
         return positions.stream().mapToInt(Integer::intValue).toArray();
     }

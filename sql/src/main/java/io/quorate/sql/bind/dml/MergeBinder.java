@@ -16,6 +16,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.Compound;
@@ -143,8 +144,14 @@ public final class MergeBinder {
             case DataStatement.MergeAction.Update update ->
                     new MergeAction.Update(
                             new Assignments(binding, target, scope).bind(update.assignments()));
-            case DataStatement.MergeAction.Delete delete -> new MergeAction.Delete();
-            case DataStatement.MergeAction.DoNothing nothing -> new MergeAction.Nothing();
+            case DataStatement.MergeAction.Delete delete -> {
+                binding.needs(Right.DELETE, target.named().oid(), 0);
+                yield new MergeAction.Delete();
+            }
+            case DataStatement.MergeAction.DoNothing nothing -> {
+                binding.needs(Right.SELECT, target.named().oid(), 0);
+                yield new MergeAction.Nothing();
+            }
             case DataStatement.MergeAction.Insert insert ->
                     new MergeAction.Insert(
                             new InsertBinder(binding, scope)

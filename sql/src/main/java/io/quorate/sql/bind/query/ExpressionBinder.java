@@ -306,6 +306,10 @@ public final class ExpressionBinder {
     /// A reference of its own, so that its place can be told from others'.
     Expr placed(Scope.Column column, int position) {
         column.use();
+        // A table's own constraints and generated columns need no privilege.
+        if (place != Place.CHECK && place != Place.GENERATED) {
+            binding.reads(column);
+        }
         Expr expr = column.expr();
         if (expr instanceof Expr.ColumnRef reference) {
             expr = new Expr.ColumnRef(reference.slot(), reference.type());

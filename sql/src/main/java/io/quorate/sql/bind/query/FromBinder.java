@@ -18,6 +18,7 @@ import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.SystemView;
@@ -31,6 +32,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.stored.Sources;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -153,6 +155,7 @@ public final class FromBinder {
             return named(common.use(reference.position()), name.last(), reference.alias(), null);
         }
         Relation relation = relation(name);
+        binding.needs(Right.SELECT, relation.oid(), 0);
         binding.record(found -> found.relation(reference, relation));
         return RangeTable.restored(
                 binding, reference, relation, current -> item(relation, current));
@@ -196,7 +199,8 @@ public final class FromBinder {
         Scope.Table named = scan.tables().getFirst();
         TableDescriptor table = named.table();
         return binding.exposesRowKeys() && table != null && named.keySlot() >= 0
-                ? scan.withSystemColumn(SystemColumns.rowKey(table, named.alias()))
+                ? scan.withSystemColumn(
+                        SystemColumns.rowKey(table, named.relation(), named.alias()))
                 : scan;
     }
 
@@ -222,7 +226,7 @@ public final class FromBinder {
     private Item view(ViewDescriptor view, TableExpression.TableReference reference) {
         if (withKeys) {
             Target target = new ViewTargets(binding).find(view, reference.position()).target();
-            if (target != null) {
+            if (target != null && !target.isBarrier()) {
                 return target.item(this, reference.alias(), true);
             }
             throw Errors.unsupported("locking the rows of such a view", reference.position());
@@ -242,14 +246,25 @@ public final class FromBinder {
         }
         TableExpression.TableAlias alias = reference.alias();
         return named(
-                new BoundRel(bound.rel(), columns),
+                new BoundRel(view.isSecurityBarrier() ? fenced(bound.rel()) : bound.rel(), columns),
                 view.name(),
                 alias,
                 alias == null ? view.schema() : null);
     }
 
+    /// No condition moves below an OFFSET, so none can see, and show in an error, a row that the view hides.
+    private static Rel fenced(Rel rel) {
+        return new Rel.Limit(rel, null, new Expr.Constant(0L, SqlType.INT8));
+    }
+
     /// 42P01 where it does not exist.
     public Relation relation(QualifiedName name) {
+        Relation relation = lookUp(name);
+        binding.names(relation);
+        return relation;
+    }
+
+    private Relation lookUp(QualifiedName name) {
         StoredQuery.Source source = binding.source(BoundSql.id(name));
         if (source != null) {
             return Sources.relation(source, binding.context().schema());

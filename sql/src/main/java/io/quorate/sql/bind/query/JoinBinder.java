@@ -103,6 +103,8 @@ final class JoinBinder {
             merged.add(merged(kind, one, other, name));
             one.use();
             other.use();
+            binding.reads(one);
+            binding.reads(other);
             restLeft.remove(one);
             restRight.remove(other);
         }

@@ -18,6 +18,7 @@ import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.Windowing;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
@@ -357,7 +358,7 @@ final class SelectBinder {
                         children.stream().map(child -> withoutSets(child, spread)).toList());
     }
 
-    private static List<LockTarget> lockTargets(Query query, Scope scope, List<Expr> expressions) {
+    private List<LockTarget> lockTargets(Query query, Scope scope, List<Expr> expressions) {
         List<LockTarget> targets = new ArrayList<>();
         for (Query.Locking locking : query.locking()) {
             WaitPolicy wait =
@@ -375,6 +376,7 @@ final class SelectBinder {
                     };
             for (Scope.Table table : lockedTables(locking, scope)) {
                 if (table.table() != null && table.keySlot() >= 0) {
+                    binding.needs(Right.UPDATE, table.relation(), 0);
                     Expr key =
                             new Expr.ColumnRef(table.keySlot(), io.quorate.sql.type.SqlType.BYTEA);
                     targets.add(

@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// @param columns what can be named, over the table's row
 /// @param conditions that rows satisfy which the views show
 /// @param checks that new rows must satisfy, by the name of the view that asks for them
+/// @param isBarrier whether one of the views is a security barrier
 public record Target(
         TableDescriptor table,
         Relation named,
         List<Seen> columns,
         List<BoundCheck> conditions,
-        List<BoundCheck> checks) {
+        List<BoundCheck> checks,
+        boolean isBarrier) {
     /// A column under the name that it has there.
     public record Seen(String name, Expr value) {}
 
@@ -53,7 +55,7 @@ public record Target(
         for (ColumnDescriptor column : table.visibleColumns()) {
             columns.add(new Seen(column.name(), new Expr.ColumnRef(columns.size(), column.type())));
         }
-        return new Target(table, table, columns, List.of(), List.of());
+        return new Target(table, table, columns, List.of(), List.of(), false);
     }
 
     /// The rows under the names of the target.
@@ -71,6 +73,20 @@ public record Target(
         }
         FromBinder.Item item = from.named(rel, named, columns, alias, withKey ? table : null);
         return named instanceof TablePart ? from.withRowKey(item) : item;
+    }
+
+    /// A condition that is evaluated only for the rows that the views show, if one of them is a security barrier.
+    public Expr guarded(Expr condition) {
+        if (!isBarrier || conditions.isEmpty()) {
+            return condition;
+        }
+        Expr shown = Exprs.and(conditions.stream().map(BoundCheck::condition).toList());
+        return new Expr.Case(List.of(shown, condition, Expr.Constant.FALSE), condition.type());
+    }
+
+    /// The number by which privileges know a column that can be named.
+    public int number(int ordinal) {
+        return named == table ? table.visibleColumns().get(ordinal).id() : ordinal + 1;
     }
 
     /// Where the target's column stands among those that can be named.

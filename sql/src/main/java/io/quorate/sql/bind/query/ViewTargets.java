@@ -129,7 +129,7 @@ public final class ViewTargets {
             Expr condition =
                     new ExpressionBinder(inner, scope, Place.WHERE)
                             .bindCondition(select.where(), "WHERE");
-            own.add(new BoundCheck(BoundCheck.Kind.VIEW, view.name(), condition));
+            own.add(new BoundCheck(BoundCheck.Kind.VIEW, view.name(), below.guarded(condition)));
         }
         List<BoundCheck> conditions = new ArrayList<>(below.conditions());
         conditions.addAll(own);
@@ -140,7 +140,16 @@ public final class ViewTargets {
         if (view.checkOption() == CheckOption.LOCAL) {
             checks.addAll(own);
         }
-        return new Found(new Target(below.table(), view, columns, conditions, checks), null, "");
+        List<Expr> values = below.columns().stream().map(Target.Seen::value).toList();
+        inner.changesGoTo(
+                below.named(),
+                columns.stream()
+                        .mapToInt(column -> values.indexOf(column.value()))
+                        .map(ordinal -> ordinal < 0 ? 0 : below.number(ordinal))
+                        .toArray());
+        boolean isBarrier = below.isBarrier() || view.isSecurityBarrier();
+        return new Found(
+                new Target(below.table(), view, columns, conditions, checks, isBarrier), null, "");
     }
 
     private static @Nullable String kindThatRefuses(Expr value) {

@@ -1,8 +1,13 @@
 package io.quorate.sql.bind.scope;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.resolve.Functions;
@@ -23,6 +28,7 @@ public final class Binding {
     private final OpenLiterals literals;
     private final @Nullable ViewDescriptor view;
     private final @Nullable Binding outer;
+    private final RequiredPrivileges.Builder privileges;
     // Looked up by object only, never walked.
     private final Map<Expr, NamePlace> places = new IdentityHashMap<>();
     private List<StoredQuery.Source> sources = List.of();
@@ -51,6 +57,7 @@ public final class Binding {
         this.literals = literals;
         this.view = null;
         this.outer = null;
+        this.privileges = new RequiredPrivileges.Builder();
     }
 
     /// For a stored query; `view` is null if the query is the whole statement.
@@ -64,6 +71,7 @@ public final class Binding {
         this.literals = outer.literals;
         this.view = view;
         this.outer = outer;
+        this.privileges = outer.privileges;
     }
 
     /// 42P17 where the view is inside itself.
@@ -112,6 +120,46 @@ public final class Binding {
         if (resolution != null) {
             finding.accept(resolution);
         }
+    }
+
+    /// What the statement needs, as far as it is bound.
+    public RequiredPrivileges privileges() {
+        return privileges.build();
+    }
+
+    /// Notes a relation that was found by its name.
+    public void names(Relation relation) {
+        privileges.relation(relation, view == null, context.schema());
+    }
+
+    /// Notes that the statement, or the view being bound, needs a right. Does nothing for what is no named relation.
+    ///
+    /// @param column its number; 0 for any
+    public void needs(Right right, long relation, int column) {
+        privileges.need(checkedAs(), relation, right, column);
+    }
+
+    /// Notes that the statement reads a column.
+    public void reads(Scope.Column column) {
+        needs(Right.SELECT, column.tableOid(), column.number());
+    }
+
+    /// Notes that changes through the view being bound go to this relation.
+    ///
+    /// @param columns for each column of the view, the number of the relation's; 0 if it is computed
+    public void changesGoTo(Relation base, int[] columns) {
+        privileges.base(
+                Check.present(view, "a view is being bound").oid(),
+                checkedAs(),
+                base.oid(),
+                columns);
+    }
+
+    /// A view is read with its owner's privileges. A temporary one has no owner but the session.
+    private long checkedAs() {
+        return view == null || view.isSecurityInvoker() || Schema.isTemporary(view.schema())
+                ? RequiredPrivileges.INVOKER
+                : view.oid();
     }
 
     public Functions functions() {

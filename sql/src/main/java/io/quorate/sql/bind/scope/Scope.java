@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.scope;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -52,6 +53,13 @@ public record Scope(
                 @Nullable TableDescriptor table,
                 int keySlot) {
             this(alias, schema, columns, table, keySlot, List.of(), columns, WholeRow.RECORD);
+        }
+
+        /// The oid of the table, partition or view that was named, for an item whose rows have keys.
+        public long relation() {
+            return columns.isEmpty()
+                    ? Check.present(table, "it has keys").oid()
+                    : columns.getFirst().tableOid();
         }
 
         public Table withHidden(List<Column> newHidden) {

@@ -38,9 +38,15 @@ public final class SystemColumns {
     }
 
     /// `ctid`: the key of the row, which a scan with keys returns behind the columns.
-    public static Scope.Column rowKey(TableDescriptor table, String alias) {
+    ///
+    /// @param relation the oid of the table or partition as it was named
+    public static Scope.Column rowKey(TableDescriptor table, long relation, String alias) {
         return new Scope.Column(
-                ROW_KEY, new Expr.ColumnRef(table.columns().size(), SqlType.BYTEA), 0, 0, alias);
+                ROW_KEY,
+                new Expr.ColumnRef(table.columns().size(), SqlType.BYTEA),
+                relation,
+                -1,
+                alias);
     }
 
     public static boolean isRowKey(Scope.Column column) {

@@ -71,6 +71,8 @@ public final class DescriptorCodec {
     /// From this version on views say what changes they take.
     private static final int UPDATABLE_SINCE = 8;
 
+    private static final int VIEW_SECURITY_SINCE = 14;
+
     /// Bits that say what a user's type is.
     private static final int IS_ARRAY = 1;
 
@@ -213,6 +215,8 @@ public final class DescriptorCodec {
                     case CASCADED -> 2;
                 });
         out.putBoolean(view.updatable());
+        out.putBoolean(view.isSecurityBarrier());
+        out.putBoolean(view.isSecurityInvoker());
         return out.toSlice();
     }
 
@@ -232,7 +236,9 @@ public final class DescriptorCodec {
                                         version >= UPDATABLE_SINCE && each.getBoolean())),
                 StoredQueryCodec.read(in, version),
                 version < UPDATABLE_SINCE ? CheckOption.NONE : readCheckOption(in),
-                version >= UPDATABLE_SINCE && in.getBoolean());
+                version >= UPDATABLE_SINCE && in.getBoolean(),
+                version >= VIEW_SECURITY_SINCE && in.getBoolean(),
+                version >= VIEW_SECURITY_SINCE && in.getBoolean());
     }
 
     private static CheckOption readCheckOption(ByteReader in) {

@@ -2,351 +2,254 @@ package io.quorate.sql.ddl.role;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
-import io.quorate.sql.catalog.RoleDescriptor.Membership;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
-import io.quorate.sql.type.SessionFormat;
-import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.tso.api.ClusterMeta;
-import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Roles and who is a member of which. The superuser, who is always there and owns what nobody else does,
-/// is no descriptor and stays as he is. Nobody else can act in a session yet.
+/// The statements about roles and privileges. Each checks what the session's role may do.
 public final class Roles {
-    /// The oid of the superuser.
-    static final long SUPERUSER = 10;
+    private static final Set<String> RESERVED =
+            Set.of("public", "none", "current_user", "current_role", "session_user");
 
-    private final ClusterMeta meta;
-    private final String superuser;
+    private static final int DEPENDENTS_SHOWN_MAX = 100;
 
-    public Roles(ClusterMeta meta, String superuser) {
-        this.meta = meta;
-        this.superuser = superuser;
-    }
+    private Roles() {}
 
-    /// What the options of CREATE ROLE and ALTER ROLE say.
-    private static final class Wanted {
-        private final Set<Attribute> attributes;
-        private int connectionLimit;
-        private @Nullable String validUntil;
-        private final List<Name> groups = new ArrayList<>();
-        private final List<Name> members = new ArrayList<>();
-        private final List<Name> admins = new ArrayList<>();
-
-        Wanted(Set<Attribute> attributes, int connectionLimit, @Nullable String validUntil) {
-            this.attributes = EnumSet.noneOf(Attribute.class);
-            this.attributes.addAll(attributes);
-            this.connectionLimit = connectionLimit;
-            this.validUntil = validUntil;
-        }
-    }
-
-    public void create(RoleStatement.CreateRole statement, DdlSession session) {
-        String name = statement.name().text();
-        refuseReserved(name);
-        SchemaTransaction changes = session.changes();
-        if (name.equals(superuser) || changes.open().role(name) != null) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
-        }
-        Set<Attribute> usual =
-                statement.kind().equals("USER")
-                        ? EnumSet.of(Attribute.INHERIT, Attribute.LOGIN)
-                        : EnumSet.of(Attribute.INHERIT);
-        Wanted wanted = new Wanted(usual, -1, null);
-        read(statement.options(), wanted, session);
-        RoleDescriptor role =
-                new RoleDescriptor(
-                        meta.allocateIds(1),
-                        name,
-                        wanted.attributes,
-                        wanted.connectionLimit,
-                        wanted.validUntil,
-                        List.of());
-        changes.put(role);
-        addMembers(wanted, statement.name(), session);
-    }
-
-    public void alter(RoleStatement.AlterRole statement, DdlSession session) {
-        RoleDescriptor role = changeable(statement.name(), session);
-        Wanted wanted = new Wanted(role.attributes(), role.connectionLimit(), role.validUntil());
-        read(statement.options(), wanted, session);
-        session.changes()
-                .put(
-                        role.withOptions(
-                                wanted.attributes, wanted.connectionLimit, wanted.validUntil));
-        addMembers(wanted, statement.name(), session);
-    }
-
-    private void addMembers(Wanted wanted, Name role, DdlSession session) {
-        for (Name group : wanted.groups) {
-            join(group, role, false, session);
-        }
-        for (Name member : wanted.members) {
-            join(role, member, false, session);
-        }
-        for (Name member : wanted.admins) {
-            join(role, member, true, session);
-        }
-    }
-
-    public void rename(RoleStatement.RenameRole statement, DdlSession session) {
-        RoleDescriptor role = changeable(statement.from(), session);
-        String to = statement.to().text();
-        refuseReserved(to);
-        if (to.equals(superuser) || session.changes().open().role(to) != null) {
-            throw new QuorateException(
-                    ErrorCode.DUPLICATE_OBJECT, "role \"" + to + "\" already exists");
-        }
-        session.changes().put(role.withName(to));
-    }
-
-    /// A role that owns something, or has a right, stays.
-    public void drop(RoleStatement.DropRole statement, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        for (Name name : statement.names()) {
-            RoleDescriptor role = changes.open().role(name.text());
-            if (role == null) {
-                if (isSuperuser(name)) {
-                    throw new QuorateException(
-                            ErrorCode.OBJECT_IN_USE, "current user cannot be dropped");
-                }
-                if (!statement.ifExists()) {
-                    throw missing(name);
-                }
-                session.notice("00000", "role \"" + name.text() + "\" does not exist, skipping");
-                continue;
+    /// Runs any but ALTER ROLE … SET, and returns the command tag.
+    ///
+    /// @param drop drops objects for DROP OWNED
+    public static String run(
+            RoleStatement statement, Consumer<ObjectStatement.Drop> drop, DdlSession session) {
+        // What the role may do is read after the wait for other changes.
+        session.changes().open();
+        return switch (statement) {
+            case RoleStatement.CreateRole create -> {
+                create(create, session);
+                yield "CREATE ROLE";
             }
-            for (RightsDescriptor rights : changes.open().objects().rights().values()) {
-                if (concerns(rights, role.oid())) {
-                    throw new QuorateException(
-                            ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
-                            "role \""
-                                    + role.name()
-                                    + "\" cannot be dropped because some objects depend on it");
-                }
+            case RoleStatement.AlterRole alter -> {
+                alter(alter, session);
+                yield "ALTER ROLE";
             }
-            for (RoleDescriptor member : List.copyOf(changes.open().roles())) {
-                leave(member, each -> each.role() == role.oid(), changes);
+            case RoleStatement.RenameRole rename -> {
+                rename(rename, session);
+                yield "ALTER ROLE";
             }
-            changes.remove(role);
-        }
-    }
-
-    static boolean concerns(RightsDescriptor rights, long role) {
-        List<RightsDescriptor.Grant> grants = rights.grants();
-        return rights.owner() == role
-                || (grants != null
-                        && grants.stream()
-                                .anyMatch(
-                                        each -> each.grantee() == role || each.grantor() == role));
-    }
-
-    /// GRANT and REVOKE of membership.
-    public void grant(RoleStatement.GrantRoles statement, DdlSession session) {
-        for (Name group : statement.roles()) {
-            for (Name member : statement.grantees()) {
-                if (!statement.revoke()) {
-                    join(group, member, statement.withAdminOption(), session);
-                    continue;
-                }
-                long role = oid(group, session.changes().open());
-                RoleDescriptor from = changeable(member, session);
-                boolean is = from.memberships().stream().anyMatch(each -> each.role() == role);
-                if (!is) {
-                    session.notice(
-                            "01000",
-                            "role \""
-                                    + from.name()
-                                    + "\" is not a member of role \""
-                                    + group.text()
-                                    + "\"");
-                } else if (statement.optionOnly()) {
-                    put(from, new Membership(role, false), session.changes());
-                } else {
-                    leave(from, each -> each.role() == role, session.changes());
-                }
+            case RoleStatement.DropRole dropRole -> {
+                drop(dropRole, session);
+                yield "DROP ROLE";
             }
-        }
-    }
-
-    private void join(Name group, Name member, boolean admin, DdlSession session) {
-        SchemaTransaction changes = session.changes();
-        long role = oid(group, changes.open());
-        RoleDescriptor joining = changeable(member, session);
-        if (role == SUPERUSER) {
-            throw DdlErrors.unsupported("a member of the superuser", group.position());
-        }
-        if (reaches(role, joining.oid(), changes.open())) {
-            throw new QuorateException(
-                    ErrorCode.INVALID_GRANT_OPERATION,
-                    "role \"" + group.text() + "\" is a member of role \"" + joining.name() + "\"");
-        }
-        boolean is =
-                joining.memberships().stream()
-                        .anyMatch(each -> each.role() == role && (each.admin() || !admin));
-        if (is) {
-            session.notice(
-                    "00000",
-                    "role \""
-                            + joining.name()
-                            + "\" is already a member of role \""
-                            + group.text()
-                            + "\"");
-            return;
-        }
-        put(joining, new Membership(role, admin), changes);
-    }
-
-    private static void put(
-            RoleDescriptor member, Membership membership, SchemaTransaction changes) {
-        List<Membership> all = new ArrayList<>(member.memberships());
-        all.removeIf(each -> each.role() == membership.role());
-        all.add(membership);
-        changes.put(member.withMemberships(all));
-    }
-
-    private static void leave(
-            RoleDescriptor member, Predicate<Membership> which, SchemaTransaction changes) {
-        List<Membership> rest = new ArrayList<>(member.memberships());
-        if (rest.removeIf(which)) {
-            changes.put(member.withMemberships(rest));
-        }
-    }
-
-    /// Whether a role is another, or a member of it by whatever way.
-    private static boolean reaches(long role, long other, Schema schema) {
-        Set<Long> reached = new LinkedHashSet<>(Set.of(role));
-        List<Long> open = new ArrayList<>(reached);
-        while (!open.isEmpty()) {
-            RoleDescriptor next = schema.objects().roles().get(open.removeLast());
-            if (next != null) {
-                for (Membership each : next.memberships()) {
-                    if (reached.add(each.role())) {
-                        open.add(each.role());
-                    }
-                }
+            case RoleStatement.GrantRoles grant -> {
+                Memberships.run(grant, session);
+                yield grant.revoke() ? "REVOKE ROLE" : "GRANT ROLE";
             }
-        }
-        return reached.contains(other);
-    }
-
-    private void read(List<Option> options, Wanted wanted, DdlSession session) {
-        Set<String> seen = new LinkedHashSet<>();
-        for (Option option : options) {
-            String word = option.name();
-            boolean on = !word.startsWith("no");
-            String name = on ? word : word.substring(2);
-            if (!seen.add(name)) {
-                throw new QuorateException(
-                                ErrorCode.SYNTAX_ERROR, "conflicting or redundant options")
-                        .withPosition(option.position());
+            case RoleStatement.GrantRights grant -> {
+                new Grants(grant, session).run();
+                yield grant.revoke() ? "REVOKE" : "GRANT";
             }
-            switch (name) {
-                case "connection limit" -> {
-                    wanted.connectionLimit = Integer.parseInt(option.text());
-                    if (wanted.connectionLimit < -1) {
-                        throw new QuorateException(
-                                ErrorCode.INVALID_PARAMETER_VALUE,
-                                "invalid connection limit: " + wanted.connectionLimit);
-                    }
-                }
-                case "valid until" -> wanted.validUntil = moment(option, session);
-                case "in role" -> wanted.groups.addAll(names(option));
-                case "role", "user" -> wanted.members.addAll(names(option));
-                case "admin" -> wanted.admins.addAll(names(option));
-                case "sysid" -> session.notice("00000", "SYSID can no longer be specified");
-                case "password" -> {
-                    if (option.value() != null) {
-                        throw DdlErrors.unsupported("PASSWORD", option.position());
-                    }
-                }
-                default -> {
-                    Attribute attribute = Attribute.valueOf(name.toUpperCase(Locale.ROOT));
-                    if (on) {
-                        wanted.attributes.add(attribute);
-                    } else {
-                        wanted.attributes.remove(attribute);
-                    }
-                }
+            case RoleStatement.Owned owned -> {
+                Ownership.owned(owned, drop, session);
+                yield owned.receiver() == null ? "DROP OWNED" : "REASSIGN OWNED";
             }
-        }
-    }
-
-    private static String moment(Option option, DdlSession session) {
-        Object value =
-                session.evaluate(
-                        new Expression.StringLiteral(option.text(), option.position()),
-                        SqlType.TIMESTAMPTZ);
-        return value == null
-                ? ""
-                : TypeText.encode(SqlType.TIMESTAMPTZ, value, SessionFormat.DEFAULT);
-    }
-
-    private static List<Name> names(Option option) {
-        return option.value() instanceof Option.Value.Items items
-                ? items.items().stream().map(name -> new Name(name, option.position())).toList()
-                : List.of();
-    }
-
-    private static void refuseReserved(String name) {
-        if (name.startsWith("pg_") || name.equals("public") || name.equals("none")) {
-            throw new QuorateException(
-                    ErrorCode.RESERVED_NAME, "role name \"" + name + "\" is reserved");
-        }
-    }
-
-    /// 42704 where there is no such role.
-    public long oid(Name name, Schema schema) {
-        if (isSuperuser(name)) {
-            return SUPERUSER;
-        }
-        RoleDescriptor role = schema.role(name.text());
-        if (role == null) {
-            throw missing(name);
-        }
-        return role.oid();
-    }
-
-    /// He is whoever a session's words for its role stand for.
-    private boolean isSuperuser(Name name) {
-        return switch (name.text()) {
-            case "current_user", "current_role", "session_user" -> true;
-            default -> name.text().equals(superuser);
+            case RoleStatement.DefaultPrivileges defaults -> {
+                DefaultPrivileges.alter(defaults, session);
+                yield "ALTER DEFAULT PRIVILEGES";
+            }
+            case RoleStatement.AlterSetting setting ->
+                    throw DdlErrors.unsupported("ALTER ROLE ALL", setting.position());
         };
     }
 
-    private RoleDescriptor changeable(Name name, DdlSession session) {
-        Schema schema = session.changes().open();
-        if (oid(name, schema) == SUPERUSER) {
-            throw DdlErrors.unsupported("changing the superuser", name.position());
-        }
-        RoleDescriptor role = schema.role(name.text());
-        if (role == null) {
-            throw missing(name);
+    /// ALTER ROLE … SET and RESET.
+    ///
+    /// @param database null for all
+    public static void alterSettings(
+            Name name,
+            @Nullable Name database,
+            UnaryOperator<Map<String, String>> change,
+            DdlSession session) {
+        RoleDescriptor role = changeable(name, session);
+        Principal actor = session.principal();
+        require(
+                actor.isSuperuser() || !role.has(Attribute.SUPERUSER),
+                "must be superuser to alter superusers");
+        require(actor.has(Attribute.CREATEROLE) || actor.oid() == role.oid(), "permission denied");
+        long scope =
+                database == null
+                        ? 0
+                        : session.changes().open().catalog().requireDatabase(database.text()).oid();
+        session.changes().put(role.withSettings(scope, change.apply(role.settingsIn(scope))));
+    }
+
+    /// Throws UNDEFINED_OBJECT if there is no such role.
+    public static RoleDescriptor resolve(Name name, DdlSession session) {
+        return RoleDirectory.resolve(name, session.changes().open(), session.principal());
+    }
+
+    /// As [#resolve]; the predefined roles are refused.
+    static RoleDescriptor changeable(Name name, DdlSession session) {
+        RoleDescriptor role = resolve(name, session);
+        if (RoleDirectory.isBuiltIn(role.oid()) && role.oid() != RoleDirectory.SUPERUSER) {
+            throw reserved(role.name()).withDetail("Cannot alter reserved roles.");
         }
         return role;
     }
 
-    private static QuorateException missing(Name name) {
+    private static void create(RoleStatement.CreateRole statement, DdlSession session) {
+        Set<Attribute> usual =
+                statement.kind().equals("USER")
+                        ? Set.of(Attribute.INHERIT, Attribute.LOGIN)
+                        : Set.of(Attribute.INHERIT);
+        RoleOptions options =
+                new RoleOptions(
+                        statement.options(),
+                        RoleDescriptor.of(session.newId(), statement.name().text(), usual),
+                        session);
+        RoleDescriptor role = options.role();
+        Principal actor = session.principal();
+        if (!actor.isSuperuser()) {
+            require(!role.has(Attribute.SUPERUSER), "must be superuser to create superusers");
+            require(
+                    !role.has(Attribute.REPLICATION),
+                    "must be superuser to create replication users");
+            require(!role.has(Attribute.BYPASSRLS), "must be superuser to create bypassrls users");
+            require(actor.has(Attribute.CREATEROLE), "permission denied to create role");
+        }
+        requireFree(role.name(), session);
+        store(options, statement.name(), session);
+    }
+
+    private static void alter(RoleStatement.AlterRole statement, DdlSession session) {
+        RoleDescriptor role = changeable(statement.name(), session);
+        RoleOptions options = new RoleOptions(statement.options(), role, session);
+        Principal actor = session.principal();
+        if (!actor.isSuperuser()) {
+            require(
+                    !role.has(Attribute.SUPERUSER) && !options.mentions(Attribute.SUPERUSER),
+                    "must be superuser to alter superuser roles or change superuser attribute");
+            require(
+                    !role.has(Attribute.REPLICATION) && !options.mentions(Attribute.REPLICATION),
+                    "must be superuser to alter replication roles or change replication attribute");
+            require(
+                    !options.mentions(Attribute.BYPASSRLS),
+                    "must be superuser to change bypassrls attribute");
+            require(
+                    actor.has(Attribute.CREATEROLE)
+                            || (actor.oid() == role.oid() && options.isPasswordOnly()),
+                    "permission denied");
+        }
+        if (role.oid() == RoleDirectory.SUPERUSER
+                && !options.role().attributes().equals(role.attributes())) {
+            throw DdlErrors.unsupported(
+                    "taking attributes from the first superuser", statement.position());
+        }
+        store(options, statement.name(), session);
+    }
+
+    private static void store(RoleOptions options, Name role, DdlSession session) {
+        session.changes().put(options.role());
+        options.groups.forEach(group -> Memberships.join(group, role, false, session));
+        options.members.forEach(member -> Memberships.join(role, member, false, session));
+        options.admins.forEach(member -> Memberships.join(role, member, true, session));
+    }
+
+    private static void rename(RoleStatement.RenameRole statement, DdlSession session) {
+        RoleDescriptor role = changeable(statement.from(), session);
+        Principal actor = session.principal();
+        if (role.oid() == actor.sessionUser() || role.oid() == actor.oid()) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    (role.oid() == actor.sessionUser() ? "session" : "current")
+                            + " user cannot be renamed");
+        }
+        requireFree(statement.to().text(), session);
+        require(
+                actor.isSuperuser() || !role.has(Attribute.SUPERUSER),
+                "must be superuser to rename superusers");
+        require(actor.has(Attribute.CREATEROLE), "permission denied to rename role");
+        if (role.oid() == RoleDirectory.SUPERUSER) {
+            throw DdlErrors.unsupported("renaming the first superuser", statement.position());
+        }
+        session.changes().put(role.withName(statement.to().text()));
+    }
+
+    private static void drop(RoleStatement.DropRole statement, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Principal actor = session.principal();
+        require(actor.has(Attribute.CREATEROLE), "permission denied to drop role");
+        for (Name name : statement.names()) {
+            if (statement.ifExists() && RoleDirectory.find(changes.open(), name.text()) == null) {
+                session.notice("00000", "role \"" + name.text() + "\" does not exist, skipping");
+                continue;
+            }
+            RoleDescriptor role = resolve(name, session);
+            if (role.oid() == actor.oid() || role.oid() == actor.sessionUser()) {
+                throw new QuorateException(
+                        ErrorCode.OBJECT_IN_USE,
+                        (role.oid() == actor.oid() ? "current" : "session")
+                                + " user cannot be dropped");
+            }
+            require(
+                    actor.isSuperuser() || !role.has(Attribute.SUPERUSER),
+                    "must be superuser to drop superusers");
+            if (RoleDirectory.isBuiltIn(role.oid())) {
+                throw new QuorateException(
+                        ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                        "cannot drop role "
+                                + role.name()
+                                + " because it is required by the database system");
+            }
+            List<String> dependents = Ownership.dependents(role.oid(), session);
+            if (!dependents.isEmpty()) {
+                throw new QuorateException(
+                                ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                                "role \""
+                                        + role.name()
+                                        + "\" cannot be dropped because some objects depend on it")
+                        .withDetail(
+                                String.join(
+                                        "\n",
+                                        dependents.subList(
+                                                0,
+                                                Math.min(
+                                                        dependents.size(), DEPENDENTS_SHOWN_MAX))));
+            }
+            Memberships.dissolve(role, changes);
+            changes.remove(role);
+        }
+    }
+
+    private static void requireFree(String name, DdlSession session) {
+        if (name.startsWith("pg_") || RESERVED.contains(name)) {
+            throw reserved(name);
+        }
+        if (RoleDirectory.find(session.changes().open(), name) != null) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
+        }
+    }
+
+    private static QuorateException reserved(String name) {
         return new QuorateException(
-                ErrorCode.UNDEFINED_OBJECT, "role \"" + name.text() + "\" does not exist");
+                ErrorCode.RESERVED_NAME, "role name \"" + name + "\" is reserved");
+    }
+
+    private static void require(boolean isAllowed, String otherwise) {
+        if (!isAllowed) {
+            throw Principal.refusal(otherwise);
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.sql.ddl.schema;
 
+import io.quorate.common.env.RandomSource;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -106,6 +108,14 @@ public interface DdlSession {
 
     /// Where a sequence stands now.
     SequencePosition positionOf(SequenceDescriptor sequence);
+
+    /// The role that runs the statement.
+    Principal principal();
+
+    RandomSource random();
+
+    /// Sends a WARNING.
+    void warn(String sqlState, String message);
 
     /// How values are shown now.
     SessionFormat format();

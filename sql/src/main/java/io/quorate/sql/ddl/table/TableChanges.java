@@ -18,7 +18,7 @@ import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.Relations;
-import io.quorate.sql.ddl.role.Grants;
+import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
@@ -41,13 +41,11 @@ import org.jspecify.annotations.Nullable;
 /// The actions of ALTER TABLE, one at a time.
 public final class TableChanges {
     private final ClusterMeta meta;
-    private final Grants grants;
+
     private final ConstraintChanges constraints;
     private final RegionAdmin regions;
 
-    public TableChanges(
-            ClusterMeta meta, IndexChanges indexes, RegionAdmin regions, Grants grants) {
-        this.grants = grants;
+    public TableChanges(ClusterMeta meta, IndexChanges indexes, RegionAdmin regions) {
         this.meta = meta;
         this.constraints = new ConstraintChanges(indexes);
         this.regions = regions;
@@ -141,7 +139,7 @@ public final class TableChanges {
             case AlterAction.ColumnHint hint ->
                     session.notice("01000", "\"" + hint.hint() + "\" has no effect");
             case AlterAction.OwnerTo change ->
-                    grants.changeOwner(table.oid(), change.owner(), session);
+                    Ownership.change(table.oid(), change.owner(), session);
             case AlterAction.AlterType _ ->
                     TypeChanges.apply(
                             step.stream().map(AlterAction.AlterType.class::cast).toList(),

@@ -4,8 +4,6 @@ import static io.quorate.sql.function.registry.Args.arrayAt;
 import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SqlArray;
@@ -14,7 +12,6 @@ import io.quorate.sql.type.TypedDatum;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Functions that clients use to read the catalog: most are answered by the catalog itself.
@@ -22,12 +19,22 @@ public final class CatalogCalls {
     private static final int NAME_BYTES_MAX = 63;
     private static final long UTF8_BYTES_MAX = 4;
 
-    /// The oid of the role that is always there.
-    private static final Long SUPERUSER = 10L;
-
     /// Answered by the catalog under their own names, less the types that tell some of them apart.
     private static final List<String> ANSWERED_BY_CATALOG =
             List.of(
+                    "acldefault",
+                    "aclexplode",
+                    "has_any_column_privilege",
+                    "has_column_privilege",
+                    "has_database_privilege",
+                    "has_function_privilege",
+                    "has_language_privilege",
+                    "has_schema_privilege",
+                    "has_sequence_privilege",
+                    "has_table_privilege",
+                    "has_tablespace_privilege",
+                    "has_type_privilege",
+                    "pg_has_role",
                     "pg_table_is_visible",
                     "pg_type_is_visible",
                     "pg_function_is_visible",
@@ -97,25 +104,12 @@ public final class CatalogCalls {
             String plain = open < 0 ? name : name.substring(0, open);
             registry.function(name, (c, a) -> c.catalog().describe(plain, a));
         }
-        // Who asks is the superuser, who may do everything.
-        registry.function("has_privilege", (c, a) -> true);
-        registry.function("has_privilege_of_role", (c, a) -> hasPrivilege(c, a[0]));
         registry.function("pg_is_other_temp_schema", (c, a) -> false);
         registry.function("pg_encoding_max_length", (c, a) -> UTF8_BYTES_MAX);
         registry.function("nameconcatoid", (c, a) -> nameWithOid(textAt(a, 0), longAt(a, 1)));
         registry.function("oidvectortypes", (c, a) -> typeNames(c, arrayAt(a, 0)));
         registry.function("pg_options_to_table", (c, a) -> options(arrayAt(a, 0)));
         registry.function("_pg_expandarray", (c, a) -> expanded(arrayAt(a, 0)));
-    }
-
-    /// @param role by name or oid
-    private static boolean hasPrivilege(CallContext context, @Nullable Object role) {
-        if (!context.currentUser().equals(role) && !Objects.equals(role, SUPERUSER)) {
-            throw new QuorateException(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "asking for the rights of another role is not supported yet");
-        }
-        return true;
     }
 
     /// The name gives way where both do not fit.

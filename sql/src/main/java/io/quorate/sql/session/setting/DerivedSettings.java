@@ -1,5 +1,6 @@
 package io.quorate.sql.session.setting;
 
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.type.ObjectNames;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DerivedSettings {
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;
-    private final String user;
+    private final SessionRoles roles;
     private @Nullable Read read;
     private @Nullable Path path;
     private @Nullable Made made;
@@ -26,25 +27,27 @@ public final class DerivedSettings {
     private record Read(long version, String searchPath, SessionFormat plain, StageChoice stages) {}
 
     /// The schemas of `search_path` that exist in a schema.
-    private record Path(Read of, Schema schema, List<String> existing) {}
+    private record Path(Read of, Schema schema, Principal role, List<String> existing) {}
 
     /// The last format, and what it was made of.
     private record Made(Read of, Schema schema, SessionFormat format) {}
 
-    /// @param user what `"$user"` in `search_path` stands for
     public DerivedSettings(
-            Settings settings, BiFunction<Schema, List<String>, ObjectNames> names, String user) {
-        this.user = user;
+            Settings settings,
+            BiFunction<Schema, List<String>, ObjectNames> names,
+            SessionRoles roles) {
+        this.roles = roles;
         this.settings = settings;
         this.names = names;
     }
 
     /// The schemas of `search_path`, those that exist, and that of temporary objects.
     public List<String> searchPath(Schema schema) {
+        Principal role = roles.principal();
         Read now = read();
         Path last = path;
-        if (last == null || last.of() != now || last.schema() != schema) {
-            last = new Path(now, schema, SearchPath.resolve(now.searchPath(), user, schema));
+        if (last == null || last.of() != now || last.schema() != schema || last.role() != role) {
+            last = new Path(now, schema, role, SearchPath.resolve(now.searchPath(), role, schema));
             path = last;
         }
         return last.existing();

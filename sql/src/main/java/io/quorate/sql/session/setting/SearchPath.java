@@ -1,5 +1,8 @@
 package io.quorate.sql.session.setting;
 
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.print.Identifiers;
 import java.util.ArrayList;
@@ -20,10 +23,11 @@ public final class SearchPath {
                 : Identifiers.quote(argument);
     }
 
-    /// The listed schemas that exist, each once. The temporary schema comes first unless it is listed.
+    /// The listed schemas that exist and that the role may use, each once. The temporary schema comes first unless it is listed.
     ///
-    /// @param user what `"$user"` stands for
-    static List<String> resolve(String value, String user, Schema schema) {
+    /// @param role also what `"$user"` stands for
+    static List<String> resolve(String value, Principal role, Schema schema) {
+        String user = RoleDirectory.name(role.schema(), role.oid());
         List<String> names = split(value).stream().map(each -> nameOf(each, schema)).toList();
         Set<String> path = new LinkedHashSet<>();
         String temporary = schema.temporaryNamespace();
@@ -34,7 +38,7 @@ public final class SearchPath {
             String name = listed.equals("$user") ? user : listed;
             if (name.equals(Schema.TEMPORARY) && temporary != null) {
                 path.add(temporary);
-            } else if (schema.hasNamespace(name)) {
+            } else if (schema.hasNamespace(name) && role.hasOnSchema(Right.USAGE, name)) {
                 path.add(name);
             }
         }

@@ -94,6 +94,17 @@ public final class Settings {
         definitions.forEach((key, definition) -> values.put(key, definition.defaultValue()));
     }
 
+    /// Adds a setting whose values depend on the session.
+    void declare(String name, String value, ValueRule rule) {
+        definitions.put(name, new SettingDefinition(name, value, Effect.APPLIED, rule));
+        values.put(name, value);
+    }
+
+    /// Changes a read-only setting that tells of the session's state.
+    void report(String name, String value) {
+        change(name, value);
+    }
+
     /// Applies a start-up parameter. RESET returns to its value.
     public void start(String name, String value) {
         SettingDefinition definition = define(name);
@@ -162,13 +173,19 @@ public final class Settings {
             checkLateChange(key, accepted);
         }
         put(key, accepted, local);
+        if (key.equals(SessionRoles.USER)) {
+            put(SessionRoles.ROLE, SessionRoles.NONE, local);
+        }
     }
 
-    /// Resets everything but the modes of the current transaction.
+    /// Resets everything but the roles and the modes of the current transaction.
     public void resetAll() {
         for (String key : List.copyOf(values.keySet())) {
             String value = resetValue(key);
             if (!TRANSACTION_MODES.contains(key)
+                    && !key.equals(SessionRoles.USER)
+                    && !key.equals(SessionRoles.ROLE)
+                    && !key.equals("is_superuser")
                     && (!value.equals(values.get(key)) || onCommit.containsKey(key))) {
                 put(key, value, false);
             }

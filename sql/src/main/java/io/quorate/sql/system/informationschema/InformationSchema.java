@@ -20,6 +20,7 @@ import io.quorate.sql.system.pgcatalog.ClassFamily;
 import io.quorate.sql.system.pgcatalog.Contents;
 import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.IndexFamily;
+import io.quorate.sql.system.pgcatalog.RoleFamily;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
@@ -32,12 +33,8 @@ import java.util.Set;
 public final class InformationSchema {
     private final List<Shape> systemRelations;
 
-    private final String superuser;
-
-    public InformationSchema(List<Shape> systemRelations, String superuser) {
+    public InformationSchema(List<Shape> systemRelations) {
         this.systemRelations = List.copyOf(systemRelations);
-
-        this.superuser = superuser;
     }
 
     public void register(Contents contents) {
@@ -58,10 +55,7 @@ public final class InformationSchema {
                 INFORMATION_SCHEMA,
                 "information_schema_catalog_name",
                 (schema, rows) -> rows.row().setDatabase("catalog_name"));
-        contents.ofSchema(
-                INFORMATION_SCHEMA,
-                "enabled_roles",
-                (schema, rows) -> rows.row().set("role_name", superuser));
+
         contents.ofSchema(INFORMATION_SCHEMA, "character_sets", (schema, rows) -> utf8(rows));
     }
 
@@ -134,7 +128,7 @@ public final class InformationSchema {
             rows.row()
                     .setDatabase("catalog_name")
                     .set("schema_name", name)
-                    .set("schema_owner", superuser);
+                    .set("schema_owner", RoleFamily.ownerName(schema, Oids.schema(schema, name)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.sql.system.pgcatalog;
 
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -19,8 +20,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The names behind the `reg…` types, seen from one search path.
-public record CatalogNames(
-        ObjectIndex objects, RoutineNames routines, String superuser, List<String> searchPath)
+public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<String> searchPath)
         implements ObjectNames {
     @Override
     public @Nullable String nameOf(SqlType regType, long oid) {
@@ -68,14 +68,12 @@ public record CatalogNames(
     }
 
     public @Nullable String roleName(long oid) {
-        return RoleFamily.name(schema(), superuser, oid);
+        RoleDescriptor role = RoleDirectory.find(schema(), oid);
+        return role == null ? null : role.name();
     }
 
     private @Nullable Long roleOid(String name) {
-        if (name.equals(superuser)) {
-            return Oids.SUPERUSER;
-        }
-        RoleDescriptor role = schema().role(name);
+        RoleDescriptor role = RoleDirectory.find(schema(), name);
         return role == null ? null : (Long) role.oid();
     }
 

@@ -20,20 +20,21 @@ import io.quorate.sql.system.view.Shape;
 import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
 /// what was said about them.
 public final class ClassFamily {
     private final List<Shape> systemRelations;
     private final TypeTable types;
-    private final RoleFamily roles;
 
     /// @param systemRelations those that have rows here beside the tables of users
-    public ClassFamily(List<Shape> systemRelations, TypeTable types, RoleFamily roles) {
-        this.roles = roles;
+    public ClassFamily(List<Shape> systemRelations, TypeTable types) {
+
         this.systemRelations = List.copyOf(systemRelations);
         this.types = types;
     }
@@ -62,15 +63,7 @@ public final class ClassFamily {
         ListedTable.all(schema).forEach(listed -> table(schema, listed, rows));
         for (ViewDescriptor view : schema.views()) {
             relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
-                    .set(
-                            "reloptions",
-                            view.checkOption() == ViewDescriptor.CheckOption.NONE
-                                    ? null
-                                    : option(
-                                            "check_option="
-                                                    + view.checkOption()
-                                                            .name()
-                                                            .toLowerCase(Locale.ROOT)))
+                    .set("reloptions", options(view))
                     .set("relnatts", view.columns().size())
                     .set("relhasrules", true)
                     .set("relreplident", "n");
@@ -158,6 +151,20 @@ public final class ClassFamily {
         return known == null ? -1 : (float) known.rows();
     }
 
+    private static @Nullable SqlArray options(ViewDescriptor view) {
+        List<String> options = new ArrayList<>();
+        if (view.isSecurityBarrier()) {
+            options.add("security_barrier=true");
+        }
+        if (view.isSecurityInvoker()) {
+            options.add("security_invoker=true");
+        }
+        if (view.checkOption() != ViewDescriptor.CheckOption.NONE) {
+            options.add("check_option=" + view.checkOption().name().toLowerCase(Locale.ROOT));
+        }
+        return options.isEmpty() ? null : SqlArray.of(SqlType.TEXT, options);
+    }
+
     private RowSet.Row relation(
             Schema schema, RowSet rows, long oid, String schemaName, String name, String kind) {
         return rows.row()
@@ -165,7 +172,7 @@ public final class ClassFamily {
                 .set("relname", name)
                 .set("relnamespace", Oids.schema(schema, schemaName))
                 .set("relowner", RoleFamily.owner(schema, oid))
-                .set("relacl", roles.rights(schema, oid, 0))
+                .set("relacl", RoleFamily.rights(schema, oid, 0))
                 .set("relfilenode", kind.equals("v") ? 0 : oid)
                 .set("reltuples", (Object) (-1f))
                 .set("relpersistence", Schema.isTemporary(schemaName) ? "t" : "p")
@@ -185,7 +192,7 @@ public final class ClassFamily {
                         .set("attislocal", listed.part() == null)
                         .set("attinhcount", listed.part() == null ? 0 : 1)
                         .set("atttypmod", column.domain() == 0 ? column.type().typmod() : -1)
-                        .set("attacl", roles.rights(schema, table.oid(), column.id()))
+                        .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
                         .set("atthasdef", hasDefault(column))
                         .set("attndims", column.dimensions())
                         .set("atthasmissing", column.missing() != null)
@@ -201,7 +208,10 @@ public final class ClassFamily {
         }
 
         for (ViewDescriptor view : schema.views()) {
-            columns(rows, view.oid(), view.columns());
+            for (int number = 1; number <= view.columns().size(); number++) {
+                column(rows, view.oid(), number, view.columns().get(number - 1))
+                        .set("attacl", RoleFamily.rights(schema, view.oid(), number));
+            }
         }
         for (TypeDescriptor type : schema.types()) {
             if (type instanceof TypeDescriptor.CompositeType made) {

@@ -2,14 +2,18 @@ package io.quorate.sql.system.pgcatalog;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.OpenCursor;
 import io.quorate.sql.catalog.SystemView.PreparedStatement;
 import io.quorate.sql.catalog.SystemView.Setting;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.parse.PasswordText;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.NetworkTypes;
@@ -23,12 +27,6 @@ import java.util.List;
 public final class ClusterFamily {
     /// PostgreSQL's number of UTF8.
     private static final long UTF8 = 6;
-
-    private final RoleFamily roles;
-
-    public ClusterFamily(RoleFamily roles) {
-        this.roles = roles;
-    }
 
     public void register(Contents contents) {
         contents.ofSchema(PG_CATALOG, "pg_namespace", this::namespaces);
@@ -53,7 +51,7 @@ public final class ClusterFamily {
                                 .set("oid", oid)
                                 .set("nspname", name)
                                 .set("nspowner", RoleFamily.owner(schema, oid))
-                                .set("nspacl", roles.rights(schema, oid, 0)));
+                                .set("nspacl", RoleFamily.rights(schema, oid, 0)));
     }
 
     private void databases(Schema schema, RowSet rows) {
@@ -70,11 +68,12 @@ public final class ClusterFamily {
                     .set("dattablespace", Oids.DEFAULT_TABLESPACE)
                     .set("datcollate", "C")
                     .set("datctype", "C")
-                    .set("datacl", roles.rights(schema, database.oid(), 0));
+                    .set("datacl", RoleFamily.rights(schema, database.oid(), 0));
         }
     }
 
     private static void databaseSettings(Schema schema, RowSet rows) {
+        RoleFamily.settings(schema, rows);
         for (DatabaseDescriptor database : schema.catalog().databases()) {
             List<String> settings =
                     database.settings().entrySet().stream()
@@ -149,21 +148,27 @@ public final class ClusterFamily {
 
     /// A session that waits, waits for its client.
     private static void sessions(SystemContext context, RowSet rows) {
+        Principal reader = Principal.of(context);
         for (SessionActivity session : context.sessions().get()) {
+            RoleDescriptor user = RoleDirectory.find(reader.schema(), session.user());
             DatabaseDescriptor database = context.schema().catalog().database(session.database());
             RowSet.Row row =
                     rows.row()
                             .set("datid", session.database())
                             .set("datname", database == null ? null : database.name())
                             .set("pid", session.processId())
-                            .set("usesysid", Oids.SUPERUSER)
+                            .set("usesysid", user == null ? null : (Long) user.oid())
                             .set("usename", session.user())
-                            .set("application_name", session.application())
-                            .set("backend_start", session.startMicros())
-                            .set("state_change", session.changeMicros())
-                            .set("state", session.state().toString())
-                            .set("query", session.query())
-                            .set("backend_type", "client backend");
+                            .set("application_name", session.application());
+            if (!reader.mayObserve(session.user())) {
+                row.set("query", "<insufficient privilege>");
+                continue;
+            }
+            row.set("backend_start", session.startMicros())
+                    .set("state_change", session.changeMicros())
+                    .set("state", session.state().toString())
+                    .set("query", session.query())
+                    .set("backend_type", "client backend");
             if (session.address() != null) {
                 row.set(
                                 "client_addr",
@@ -191,7 +196,7 @@ public final class ClusterFamily {
                     statement.parameterTypes().stream().map(type -> (long) type.oid()).toList();
             rows.row()
                     .set("name", statement.name())
-                    .set("statement", statement.text())
+                    .set("statement", PasswordText.redacted(statement.text()))
                     .set("prepare_time", statement.micros())
                     .set("parameter_types", SqlArray.of(SqlType.REGTYPE, types))
                     .set("from_sql", statement.fromSql())
@@ -204,7 +209,7 @@ public final class ClusterFamily {
         for (OpenCursor cursor : context.cursors().get()) {
             rows.row()
                     .set("name", cursor.name())
-                    .set("statement", cursor.text())
+                    .set("statement", PasswordText.redacted(cursor.text()))
                     .set("is_holdable", cursor.holdable())
                     .set("is_binary", false)
                     .set("is_scrollable", cursor.scrollable())

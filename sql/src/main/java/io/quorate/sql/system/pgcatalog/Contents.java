@@ -42,7 +42,7 @@ public final class Contents {
 
     /// Fills in rows that depend on the session, too.
     @FunctionalInterface
-    interface OfSession {
+    public interface OfSession {
         void fill(SystemContext context, RowSet rows);
     }
 
@@ -68,7 +68,7 @@ public final class Contents {
                                 ::rows);
     }
 
-    void ofSession(String schemaName, String relation, OfSession content) {
+    public void ofSession(String schemaName, String relation, OfSession content) {
         put(
                 schemaName,
                 relation,

@@ -3,9 +3,13 @@ package io.quorate.sql.system.pgcatalog;
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
@@ -15,19 +19,14 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The views of pg_catalog that show by name what its tables hold by oid: pg_tables, pg_views,
 /// pg_indexes, pg_sequences and the lists of statistics.
 public final class ListingFamily {
     private final List<Shape> systemRelations;
 
-    private final String superuser;
-
-    public ListingFamily(List<Shape> systemRelations, String superuser) {
+    public ListingFamily(List<Shape> systemRelations) {
         this.systemRelations = List.copyOf(systemRelations);
-
-        this.superuser = superuser;
     }
 
     public void register(Contents contents) {
@@ -58,21 +57,17 @@ public final class ListingFamily {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             if (table.query() == null) {
                 table(rows, table.schema(), table.name())
-                        .set("tableowner", owner(schema, table.oid()))
+                        .set("tableowner", RoleFamily.ownerName(schema, table.oid()))
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty());
             }
         }
-    }
-
-    private @Nullable String owner(Schema schema, long oid) {
-        return RoleFamily.name(schema, superuser, RoleFamily.owner(schema, oid));
     }
 
     private RowSet.Row table(RowSet rows, String schemaName, String name) {
         return rows.row()
                 .set("schemaname", schemaName)
                 .set("tablename", name)
-                .set("tableowner", superuser)
+                .set("tableowner", RoleDirectory.SUPERUSER_NAME)
                 .set("hasrules", false)
                 .set("hastriggers", false)
                 .set("rowsecurity", false);
@@ -85,14 +80,14 @@ public final class ListingFamily {
                 rows.row()
                         .set("schemaname", shape.schema())
                         .set("viewname", shape.name())
-                        .set("viewowner", superuser);
+                        .set("viewowner", RoleDirectory.SUPERUSER_NAME);
             }
         }
         for (ViewDescriptor view : schema.views()) {
             rows.row()
                     .set("schemaname", view.schema())
                     .set("viewname", view.name())
-                    .set("viewowner", owner(schema, view.oid()))
+                    .set("viewowner", RoleFamily.ownerName(schema, view.oid()))
                     .set("definition", definitions.view(view.oid(), false));
         }
     }
@@ -104,7 +99,7 @@ public final class ListingFamily {
                 rows.row()
                         .set("schemaname", table.schema())
                         .set("matviewname", table.name())
-                        .set("matviewowner", owner(schema, table.oid()))
+                        .set("matviewowner", RoleFamily.ownerName(schema, table.oid()))
                         .set("hasindexes", !ClassFamily.visibleIndexes(table).isEmpty())
                         .set("ispopulated", query.populated())
                         .set("definition", definitions.view(table.oid(), false));
@@ -131,13 +126,17 @@ public final class ListingFamily {
 
     private void sequences(SystemContext context, RowSet rows) {
         Schema schema = context.schema();
+        Principal reader = Principal.of(context);
         for (SequenceDescriptor sequence : schema.sequences()) {
-            SequencePosition at = context.positions().apply(sequence);
+            boolean mayRead =
+                    reader.has(Right.SELECT, Securable.of(sequence))
+                            || reader.has(Right.USAGE, Securable.of(sequence));
+            SequencePosition at = mayRead ? context.positions().apply(sequence) : null;
             rows.row()
-                    .set("last_value", at.called() ? (Long) at.value() : null)
+                    .set("last_value", at != null && at.called() ? (Long) at.value() : null)
                     .set("schemaname", sequence.schema())
                     .set("sequencename", sequence.name())
-                    .set("sequenceowner", owner(schema, sequence.oid()))
+                    .set("sequenceowner", RoleFamily.ownerName(schema, sequence.oid()))
                     .set("data_type", sequence.type().oid())
                     .set("start_value", sequence.start())
                     .set("min_value", sequence.minimum())

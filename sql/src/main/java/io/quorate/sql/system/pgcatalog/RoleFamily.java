@@ -2,13 +2,12 @@ package io.quorate.sql.system.pgcatalog;
 
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
-import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RightsDescriptor.Grant;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.type.SessionFormat;
@@ -16,57 +15,47 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The roles, and what each may do.
 public final class RoleFamily {
-    private final RoleDescriptor superuser;
+    private static final String HIDDEN = "********";
 
-    /// @param superuser the name of the role that is always there
-    public RoleFamily(String superuser) {
-        this.superuser =
-                new RoleDescriptor(
-                        Oids.SUPERUSER,
-                        superuser,
-                        EnumSet.allOf(Attribute.class),
-                        -1,
-                        null,
-                        List.of());
-    }
+    private RoleFamily() {}
 
-    public void register(Contents contents) {
-        contents.ofSchema(PG_CATALOG, "pg_roles", this::roles);
-        contents.ofSchema(PG_CATALOG, "pg_authid", this::roles);
-        contents.ofSchema(PG_CATALOG, "pg_user", this::users);
-        contents.ofSchema(PG_CATALOG, "pg_shadow", this::users);
+    public static void register(Contents contents) {
+        contents.ofSchema(PG_CATALOG, "pg_roles", (schema, rows) -> roles(schema, rows, true));
+        contents.ofSchema(PG_CATALOG, "pg_authid", (schema, rows) -> roles(schema, rows, false));
+        contents.ofSchema(PG_CATALOG, "pg_user", RoleFamily::users);
+        contents.ofSchema(PG_CATALOG, "pg_shadow", RoleFamily::users);
         contents.ofSchema(PG_CATALOG, "pg_group", RoleFamily::groups);
         contents.ofSchema(PG_CATALOG, "pg_auth_members", RoleFamily::members);
+        contents.ofSchema(PG_CATALOG, "pg_default_acl", RoleFamily::defaultRights);
     }
 
-    private List<RoleDescriptor> all(Schema schema) {
-        List<RoleDescriptor> all = new ArrayList<>(List.of(superuser));
-        all.addAll(schema.roles());
-        return all;
-    }
-
-    private void roles(Schema schema, RowSet rows) {
-        for (RoleDescriptor role : all(schema)) {
+    /// No catalog shows a password or its verifier.
+    private static void roles(Schema schema, RowSet rows, boolean isView) {
+        for (RoleDescriptor role : RoleDirectory.all(schema)) {
             Set<Attribute> is = role.attributes();
-            rows.row()
-                    .set("oid", role.oid())
-                    .set("rolname", role.name())
-                    .set("rolsuper", is.contains(Attribute.SUPERUSER))
-                    .set("rolinherit", is.contains(Attribute.INHERIT))
-                    .set("rolcreaterole", is.contains(Attribute.CREATEROLE))
-                    .set("rolcreatedb", is.contains(Attribute.CREATEDB))
-                    .set("rolcanlogin", is.contains(Attribute.LOGIN))
-                    .set("rolreplication", is.contains(Attribute.REPLICATION))
-                    .set("rolconnlimit", role.connectionLimit())
-                    .set("rolvaliduntil", until(role))
-                    .set("rolbypassrls", is.contains(Attribute.BYPASSRLS));
+            RowSet.Row row =
+                    rows.row()
+                            .set("oid", role.oid())
+                            .set("rolname", role.name())
+                            .set("rolsuper", is.contains(Attribute.SUPERUSER))
+                            .set("rolinherit", is.contains(Attribute.INHERIT))
+                            .set("rolcreaterole", is.contains(Attribute.CREATEROLE))
+                            .set("rolcreatedb", is.contains(Attribute.CREATEDB))
+                            .set("rolcanlogin", is.contains(Attribute.LOGIN))
+                            .set("rolreplication", is.contains(Attribute.REPLICATION))
+                            .set("rolconnlimit", role.connectionLimit())
+                            .set("rolvaliduntil", until(role))
+                            .set("rolbypassrls", is.contains(Attribute.BYPASSRLS));
+            if (isView) {
+                row.set("rolpassword", HIDDEN).set("rolconfig", config(role.settingsIn(0)));
+            }
         }
     }
 
@@ -77,13 +66,16 @@ public final class RoleFamily {
                 : TypeText.decode(SqlType.TIMESTAMPTZ, text, SessionFormat.DEFAULT);
     }
 
-    private void users(Schema schema, RowSet rows) {
-        for (RoleDescriptor role : all(schema)) {
+    private static void users(Schema schema, RowSet rows) {
+        for (RoleDescriptor role : RoleDirectory.all(schema)) {
             Set<Attribute> is = role.attributes();
             if (is.contains(Attribute.LOGIN)) {
                 rows.row()
                         .set("usename", role.name())
                         .set("usesysid", role.oid())
+                        .set("passwd", HIDDEN)
+                        .set("valuntil", until(role))
+                        .set("useconfig", config(role.settingsIn(0)))
                         .set("usecreatedb", is.contains(Attribute.CREATEDB))
                         .set("usesuper", is.contains(Attribute.SUPERUSER))
                         .set("userepl", is.contains(Attribute.REPLICATION))
@@ -93,10 +85,10 @@ public final class RoleFamily {
     }
 
     private static void groups(Schema schema, RowSet rows) {
-        for (RoleDescriptor role : schema.roles()) {
+        for (RoleDescriptor role : RoleDirectory.all(schema)) {
             if (!role.attributes().contains(Attribute.LOGIN)) {
                 List<Long> members = new ArrayList<>();
-                for (RoleDescriptor each : schema.roles()) {
+                for (RoleDescriptor each : RoleDirectory.all(schema)) {
                     if (each.memberships().stream().anyMatch(in -> in.role() == role.oid())) {
                         members.add(each.oid());
                     }
@@ -110,7 +102,7 @@ public final class RoleFamily {
     }
 
     private static void members(Schema schema, RowSet rows) {
-        for (RoleDescriptor member : schema.roles()) {
+        for (RoleDescriptor member : RoleDirectory.all(schema)) {
             for (RoleDescriptor.Membership each : member.memberships()) {
                 rows.row()
                         .set("roleid", each.role())
@@ -121,49 +113,68 @@ public final class RoleFamily {
         }
     }
 
-    static long owner(Schema schema, long object) {
-        RightsDescriptor rights = schema.rights(object);
-        return rights == null ? Oids.SUPERUSER : rights.owner();
+    private static void defaultRights(Schema schema, RowSet rows) {
+        for (RoleDescriptor role : schema.roles()) {
+            for (RoleDescriptor.DefaultRights each : role.defaultRights()) {
+                if (each.appliesIn(schema)) {
+                    rows.row()
+                            .set("oid", each.oid())
+                            .set("defaclrole", role.oid())
+                            .set("defaclnamespace", each.namespace())
+                            .set("defaclobjtype", String.valueOf(each.kind().letter()))
+                            .set("defaclacl", items(schema, each.grants()));
+                }
+            }
+        }
     }
 
-    /// As `bob=r*w/quorate`; null where nothing was granted.
+    /// The rows of `pg_db_role_setting` that are about roles.
+    static void settings(Schema schema, RowSet rows) {
+        for (RoleDescriptor role : schema.roles()) {
+            role.settings()
+                    .forEach((database, values) -> {
+                        if (database == 0 || schema.catalog().database(database) != null) {
+                            rows.row()
+                                    .set("setdatabase", database)
+                                    .set("setrole", role.oid())
+                                    .set("setconfig", config(values));
+                        }
+                    });
+        }
+    }
+
+    private static @Nullable SqlArray config(Map<String, String> settings) {
+        return settings.isEmpty()
+                ? null
+                : SqlArray.of(
+                        SqlType.TEXT,
+                        settings.entrySet().stream()
+                                .map(each -> each.getKey() + "=" + each.getValue())
+                                .toList());
+    }
+
+    public static long owner(Schema schema, long object) {
+        return Acls.owner(schema, object);
+    }
+
+    public static String ownerName(Schema schema, long object) {
+        return RoleDirectory.name(schema, owner(schema, object));
+    }
+
+    /// The access control list; null where nothing was granted.
     ///
     /// @param column 0 for the whole object
-    @Nullable Object rights(Schema schema, long object, int column) {
-        RightsDescriptor rights = schema.rights(object);
-        List<Grant> grants = rights == null ? null : rights.grants();
-        if (grants == null) {
-            return null;
-        }
-        List<String> items = new ArrayList<>();
-        for (Grant grant : grants) {
-            if (grant.column() == column) {
-                items.add(item(schema, grant));
-            }
-        }
-        return items.isEmpty() && column > 0 ? null : SqlArray.of(SqlType.TEXT, items);
+    static @Nullable Object rights(Schema schema, long object, int column) {
+        List<Grant> all = Acls.explicit(schema, object);
+        List<Grant> grants =
+                all == null
+                        ? List.of()
+                        : all.stream().filter(grant -> grant.column() == column).toList();
+        return all == null || (grants.isEmpty() && column > 0) ? null : items(schema, grants);
     }
 
-    private String item(Schema schema, Grant grant) {
-        StringBuilder item = new StringBuilder(shown(schema, grant.grantee())).append('=');
-        for (Right right : Right.values()) {
-            if (grant.rights().contains(right)) {
-                item.append(right.letter()).append(grant.grantable().contains(right) ? "*" : "");
-            }
-        }
-        return item.append('/').append(shown(schema, grant.grantor())).toString();
-    }
-
-    private String shown(Schema schema, long role) {
-        String name = name(schema, superuser.name(), role);
-        return name == null ? "" : Identifiers.quote(name);
-    }
-
-    static @Nullable String name(Schema schema, String superuser, long oid) {
-        if (oid == Oids.SUPERUSER) {
-            return superuser;
-        }
-        RoleDescriptor role = schema.objects().roles().get(oid);
-        return role == null ? null : role.name();
+    private static SqlArray items(Schema schema, List<Grant> grants) {
+        return SqlArray.of(
+                SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
     }
 }

@@ -49,6 +49,11 @@ public final class TypeFamily {
                             .set("typname", made.name())
                             .set("typnamespace", namespace)
                             .set("typowner", RoleFamily.owner(schema, made.oid()))
+                            .set(
+                                    "typacl",
+                                    schema.type(made.oid()) == null
+                                            ? null
+                                            : RoleFamily.rights(schema, made.oid(), 0))
                             .set("typarray", made.arrayOid());
             if (made instanceof TypeDescriptor.DomainType domain) {
                 row.set("typtype", "d")

@@ -200,7 +200,9 @@ final class DescriptorCodecTest {
                                                                 3, "c", false)))),
                                 List.of()),
                         ViewDescriptor.CheckOption.LOCAL,
-                        true);
+                        true,
+                        true,
+                        false);
         CommentTarget target = new CommentTarget(CommentTarget.RELATION, 20_004, 1);
         assertThat(DescriptorCodec.readView(DescriptorCodec.write(view))).isEqualTo(view);
         assertThat(DescriptorCodec.readComment(DescriptorCodec.write(target, "what it is")))

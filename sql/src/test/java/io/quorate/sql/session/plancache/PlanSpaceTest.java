@@ -28,7 +28,7 @@ final class PlanSpaceTest {
             new Schema(
                     1,
                     SchemaObjects.NONE,
-                    new SystemCatalog(new Metrics(), Functions.builtin(), "quorate").views());
+                    new SystemCatalog(new Metrics(), Functions.builtin()).views());
     private final PlanSpace space = new PlanCache(1 << 24).space(schema, PATH);
     private final StatementText text = new StatementText();
 

@@ -1,0 +1,97 @@
+package io.quorate.pgwire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.MachineEnv;
+import io.quorate.common.env.NodeId;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.script.LoneNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// What a client can do before it has logged in, to a server on loopback whose superuser has a password.
+@Timeout(60)
+final class LoginLimitsTest {
+    private static final String CHALLENGE = "Authenticated";
+
+    private final LoneNode node = new LoneNode();
+    private final QuorateSql engine = node.engine();
+
+    @Test
+    void onlyTheExchangeIsTaken() throws IOException {
+        try (PgServer server = start(Duration.ofMinutes(1))) {
+            assertThat(afterChallenge(server, Messages.encode("Query SELECT 1")))
+                    .containsExactly("FATAL 08P01", WireClient.EOF);
+            assertThat(afterChallenge(server, Messages.message('p', "in the clear")))
+                    .containsExactly("FATAL 08P01", WireClient.EOF);
+            for (char type : "pQd".toCharArray()) {
+                assertThat(afterChallenge(server, Messages.concat(type, 10_001)))
+                        .as("a header alone ends it")
+                        .containsExactly("FATAL 08P01", WireClient.EOF);
+            }
+        }
+    }
+
+    @Test
+    void aSilentClientIsDropped() throws IOException {
+        try (PgServer server = start(Duration.ofMillis(1));
+                WireClient client = new WireClient(server.port())) {
+            assertThat(client.readUntil("Ready")).containsExactly(WireClient.EOF);
+        }
+    }
+
+    @Test
+    void aClientThatStopsInTheExchangeIsDropped() throws IOException {
+        try (PgServer server = start(Duration.ofSeconds(1));
+                WireClient client = new WireClient(server.port())) {
+            client.send(Messages.startup(0, TestServer.LOGIN));
+            assertThat(client.readUntil("Ready")).endsWith(WireClient.EOF);
+        }
+    }
+
+    @Test
+    void aUserWhoCannotLogInLooksLikeOneWhoCan() {
+        engine.setInitialPassword("secret", false);
+        ScramVerifier real = engine.verifier(QuorateSql.SUPERUSER);
+        ScramVerifier decoy = engine.verifier("nobody");
+        assertThat(decoy.iterations()).isEqualTo(real.iterations());
+        assertThat(decoy.salt().length()).isEqualTo(real.salt().length());
+        assertThat(decoy.matches("secret")).isFalse();
+        assertThat(node.engine().verifier("nobody")).as("on another node").isEqualTo(decoy);
+        assertThat(engine.verifier("somebody").salt()).isNotEqualTo(decoy.salt());
+    }
+
+    private static List<String> afterChallenge(PgServer server, byte[] sent) throws IOException {
+        try (WireClient client = new WireClient(server.port())) {
+            client.send(Messages.startup(0, TestServer.LOGIN));
+            assertThat(client.readUntil(CHALLENGE)).containsExactly(CHALLENGE);
+            client.send(sent);
+            return client.readUntil("Ready");
+        }
+    }
+
+    private PgServer start(Duration timeout) {
+        engine.setInitialPassword("secret", false);
+        MachineEnv env =
+                MachineEnv.of(
+                        new NodeId(1),
+                        Path.of("no-files-are-kept"),
+                        node,
+                        (_, reason, cause) -> {
+                            throw new AssertionError(reason, cause);
+                        });
+        return new PgServer(
+                env,
+                engine,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                null,
+                timeout);
+    }
+}

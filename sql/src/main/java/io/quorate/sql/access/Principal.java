@@ -1,0 +1,234 @@
+package io.quorate.sql.access;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Grant;
+import io.quorate.sql.catalog.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor.Attribute;
+import io.quorate.sql.catalog.RoleDescriptor.Membership;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import java.util.Collections;
+import java.util.Set;
+
+/// A role with its privileges in one version of a database. Immutable. An oid that is no role's has those of PUBLIC.
+public final class Principal {
+    /// Stands for a role that a session has lost the right to act as.
+    public static final long NOBODY = -1;
+
+    private final Schema schema;
+    private final long oid;
+    private final long sessionUser;
+    private final Set<Attribute> attributes;
+    private final boolean isSuperuser;
+
+    /// The roles whose privileges it has, itself first.
+    private final Set<Long> inherited;
+
+    /// @param sessionUser what SESSION_USER means to it
+    public Principal(Schema schema, long oid, long sessionUser) {
+        this.schema = schema;
+        this.oid = oid;
+        this.sessionUser = sessionUser;
+        RoleDescriptor role = RoleDirectory.find(schema, oid);
+        attributes = role == null ? Set.of() : role.attributes();
+        isSuperuser = attributes.contains(Attribute.SUPERUSER);
+        inherited = RoleDirectory.groups(schema, oid, true);
+    }
+
+    public static Principal of(Schema schema, long oid) {
+        return new Principal(schema, oid, oid);
+    }
+
+    /// The session that reads a system view.
+    public static Principal of(SystemView.SystemContext context) {
+        return of(context.privileges(), context.role());
+    }
+
+    /// INSUFFICIENT_PRIVILEGE.
+    public static QuorateException refusal(String message) {
+        return new QuorateException(ErrorCode.INSUFFICIENT_PRIVILEGE, message);
+    }
+
+    public Schema schema() {
+        return schema;
+    }
+
+    public long oid() {
+        return oid;
+    }
+
+    public long sessionUser() {
+        return sessionUser;
+    }
+
+    public boolean isSuperuser() {
+        return isSuperuser;
+    }
+
+    /// Attributes are not inherited; a superuser has all.
+    public boolean has(Attribute attribute) {
+        return isSuperuser || attributes.contains(attribute);
+    }
+
+    /// The roles whose privileges it inherits, itself first.
+    public Set<Long> inherited() {
+        return Collections.unmodifiableSet(inherited);
+    }
+
+    public boolean hasPrivilegesOf(long role) {
+        return isSuperuser || inherited.contains(role);
+    }
+
+    /// Whether it could SET ROLE to that role.
+    public boolean isMemberOf(long role) {
+        return hasPrivilegesOf(role) || RoleDirectory.groups(schema, oid, false).contains(role);
+    }
+
+    public void requireMemberOf(RoleDescriptor role) {
+        if (!isMemberOf(role.oid())) {
+            throw refusal("must be member of role \"" + role.name() + "\"");
+        }
+    }
+
+    /// Whether it holds a role WITH ADMIN OPTION.
+    public boolean isAdminOf(long role) {
+        return isSuperuser
+                || RoleDirectory.groups(schema, oid, false).stream()
+                        .map(group -> RoleDirectory.find(schema, group))
+                        .anyMatch(group ->
+                                group != null
+                                        && group.memberships()
+                                                .contains(new Membership(role, true)));
+    }
+
+    public boolean owns(Securable object) {
+        return isSuperuser
+                || object.isTemporary()
+                || inherited.contains(Acls.owner(schema, object.oid()));
+    }
+
+    public void requireOwner(Securable object) {
+        if (!owns(object)) {
+            throw object.notOwned();
+        }
+    }
+
+    /// On the object as a whole.
+    public boolean has(Right right, Securable object) {
+        return hasOnColumn(right, object, 0);
+    }
+
+    public void require(Right right, Securable object) {
+        if (!has(right, object)) {
+            throw object.denied();
+        }
+    }
+
+    /// On the column or on its whole relation.
+    public boolean hasOnColumn(Right right, Securable object, int column) {
+        if (isSuperuser || object.isTemporary()) {
+            return true;
+        }
+        for (Grant grant : Acls.grants(schema, object)) {
+            if ((grant.column() == 0 || grant.column() == column) && gives(grant, right)) {
+                return true;
+            }
+        }
+        return hasOnAll(right, object.kind());
+    }
+
+    public boolean hasOnAnyColumn(Right right, Securable object) {
+        return has(right, object)
+                || Acls.grants(schema, object).stream().anyMatch(grant -> gives(grant, right));
+    }
+
+    /// Whether it may read every column.
+    public boolean mayRead(Relation relation) {
+        Securable object = Securable.of(relation);
+        return hasOnAnyColumn(Right.SELECT, object)
+                && Acls.columns(relation).keySet().stream()
+                        .allMatch(column -> hasOnColumn(Right.SELECT, object, column));
+    }
+
+    /// Whether it holds a right WITH GRANT OPTION, as owners always do.
+    ///
+    /// @param column 0 for the whole object
+    public boolean mayGrant(Right right, Securable object, int column) {
+        return owns(object)
+                || Acls.grants(schema, object).stream()
+                        .anyMatch(grant ->
+                                (grant.column() == 0 || grant.column() == column)
+                                        && gives(grant, right)
+                                        && grant.grantable().contains(right));
+    }
+
+    /// Every role may use the system's schemas and its session's temporary one. Names of no schema count as those.
+    public boolean hasOnSchema(Right right, String name) {
+        NamespaceDescriptor namespace = schema.namespace(name);
+        return namespace == null
+                ? isSuperuser || right == Right.USAGE || Schema.isTemporary(name)
+                : has(right, Securable.of(namespace));
+    }
+
+    public void requireOnSchema(Right right, String name) {
+        if (!hasOnSchema(right, name)) {
+            throw refusal("permission denied for schema " + name);
+        }
+    }
+
+    /// Whether it may see what the sessions of a user do.
+    public boolean mayObserve(String user) {
+        RoleDescriptor role = RoleDirectory.find(schema, user);
+        return hasPrivilegesOf(RoleDirectory.READ_ALL_STATS)
+                || (role != null && hasPrivilegesOf(role.oid()));
+    }
+
+    /// Throws unless it may cancel or terminate the sessions of a user.
+    public void requireSignal(String user, boolean terminates) {
+        RoleDescriptor role = RoleDirectory.find(schema, user);
+        if (role != null && role.has(Attribute.SUPERUSER) && !isSuperuser) {
+            throw refusal(
+                    terminates
+                            ? "must be a superuser to terminate superuser process"
+                            : "must be a superuser to cancel superuser query");
+        }
+        if (!hasPrivilegesOf(RoleDirectory.SIGNAL_BACKEND)
+                && (role == null || !hasPrivilegesOf(role.oid()))) {
+            throw refusal(
+                    "must be a member of the role whose "
+                            + (terminates
+                                    ? "process is being terminated"
+                                    : "query is being canceled")
+                            + " or member of pg_signal_backend");
+        }
+    }
+
+    private boolean gives(Grant grant, Right right) {
+        return grant.rights().contains(right)
+                && (grant.grantee() == RightsDescriptor.PUBLIC
+                        || inherited.contains(grant.grantee()));
+    }
+
+    /// Through `pg_read_all_data` or `pg_write_all_data`.
+    private boolean hasOnAll(Right right, Kind kind) {
+        boolean reads = inherited.contains(RoleDirectory.READ_ALL_DATA);
+        boolean writes = inherited.contains(RoleDirectory.WRITE_ALL_DATA);
+        return switch (kind) {
+            case TABLE, SEQUENCE ->
+                    right == Right.SELECT
+                            ? reads
+                            : writes
+                                    && (right == Right.INSERT
+                                            || right == Right.UPDATE
+                                            || right == Right.DELETE);
+            case SCHEMA -> right == Right.USAGE && (reads || writes);
+            case TYPE, FUNCTION, DATABASE -> false;
+        };
+    }
+}

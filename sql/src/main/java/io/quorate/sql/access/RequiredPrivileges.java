@@ -1,0 +1,157 @@
+package io.quorate.sql.access;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// What a bound statement needs, whoever runs it. Immutable.
+public final class RequiredPrivileges {
+    /// For plans that the system makes for itself.
+    public static final RequiredPrivileges NONE = new RequiredPrivileges(List.of(), List.of());
+
+    /// Stands for the role that runs the statement, where else the oid of a view stands for that view's owner.
+    public static final long INVOKER = 0;
+
+    /// The system catalogs that are not public.
+    private static final Set<String> RESTRICTED =
+            Set.of(
+                    "pg_authid",
+                    "pg_shadow",
+                    "pg_statistic",
+                    "pg_statistic_ext_data",
+                    "pg_user_mapping",
+                    "pg_largeobject");
+
+    private final List<String> namespaces;
+    private final List<Need> needs;
+
+    /// @param by [#INVOKER] or a view
+    /// @param columns empty if any will do; 0 stands for the whole relation
+    private record Need(long by, Securable object, Right right, int[] columns) {
+        boolean isMetBy(Principal principal) {
+            if (principal.has(right, object)) {
+                return true;
+            }
+            return columns.length == 0
+                    ? principal.hasOnAnyColumn(right, object)
+                    : Arrays.stream(columns)
+                            .allMatch(column -> principal.hasOnColumn(right, object, column));
+        }
+    }
+
+    private RequiredPrivileges(List<String> namespaces, List<Need> needs) {
+        this.namespaces = namespaces;
+        this.needs = needs;
+    }
+
+    /// Whether every role may read a system view.
+    public static boolean isPublic(String namespace, String name) {
+        return !namespace.equals(Schema.PG_CATALOG) || !RESTRICTED.contains(name);
+    }
+
+    /// Throws INSUFFICIENT_PRIVILEGE. The owners of views are checked for a superuser too.
+    public void check(Principal invoker) {
+        if (!invoker.isSuperuser()) {
+            for (String namespace : namespaces) {
+                invoker.requireOnSchema(Right.USAGE, namespace);
+            }
+        }
+        for (Need need : needs) {
+            if (!need.isMetBy(
+                    need.by() == INVOKER ? invoker : ownerOf(need.by(), invoker.schema()))) {
+                throw need.object().denied();
+            }
+        }
+    }
+
+    /// A transaction with an old snapshot may still see a view that has been dropped with its owner's record.
+    private static Principal ownerOf(long view, Schema schema) {
+        return Principal.of(
+                schema,
+                schema.objects().views().containsKey(view)
+                        ? Acls.owner(schema, view)
+                        : Principal.NOBODY);
+    }
+
+    /// Collects them while one statement is bound.
+    public static final class Builder {
+        private final Set<String> namespaces = new LinkedHashSet<>();
+        private final Map<Long, Securable> relations = new HashMap<>();
+        private final Map<Long, Base> bases = new HashMap<>();
+        private final Map<Key, BitSet> needs = new LinkedHashMap<>();
+
+        private record Key(long by, long relation, Right right) {}
+
+        /// The relation below an updatable view.
+        ///
+        /// @param columns for each column of the view, the number of the base's; 0 if it is computed
+        private record Base(long by, long relation, int[] columns) {}
+
+        /// Every relation is announced before rights on it are asked for.
+        ///
+        /// @param isLookedUp whether the statement itself names it, which takes USAGE of its schema
+        public void relation(Relation relation, boolean isLookedUp, Schema schema) {
+            SequenceDescriptor sequence =
+                    relation instanceof SystemView ? schema.sequence(relation.oid()) : null;
+            Securable object = sequence == null ? Securable.of(relation) : Securable.of(sequence);
+            if (relation instanceof SystemView
+                    && sequence == null
+                    && isPublic(relation.schema(), relation.name())) {
+                return;
+            }
+            relations.put(relation.oid(), object);
+            if (isLookedUp) {
+                namespaces.add(relation.schema());
+            }
+        }
+
+        /// Changes through a view need the same right on its base.
+        public void base(long view, long by, long relation, int[] columns) {
+            bases.put(view, new Base(by, relation, columns));
+        }
+
+        /// @param column 0 for any; negative for a system column, which takes the right on the whole relation
+        public void need(long by, long relation, Right right, int column) {
+            if (!relations.containsKey(relation)) {
+                return;
+            }
+            BitSet columns = needs.computeIfAbsent(new Key(by, relation, right), _ -> new BitSet());
+            if (column != 0) {
+                columns.set(Math.max(0, column));
+            }
+            Base base = right == Right.SELECT ? null : bases.get(relation);
+            if (base != null) {
+                need(
+                        base.by(),
+                        base.relation(),
+                        right,
+                        column == 0 ? 0 : base.columns()[column - 1]);
+            }
+        }
+
+        public RequiredPrivileges build() {
+            List<Need> all = new ArrayList<>(needs.size());
+            needs.forEach((key, columns) ->
+                    all.add(
+                            new Need(
+                                    key.by(),
+                                    Check.present(
+                                            relations.get(key.relation()), "it was announced"),
+                                    key.right(),
+                                    columns.stream().toArray())));
+            return new RequiredPrivileges(List.copyOf(namespaces), all);
+        }
+    }
+}

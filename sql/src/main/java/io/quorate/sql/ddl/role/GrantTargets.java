@@ -1,0 +1,184 @@
+package io.quorate.sql.ddl.role;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.RoleStatement.GrantRights;
+import io.quorate.sql.parse.ast.RoleStatement.Privilege;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// Resolves the objects, grantees and privilege names of GRANT, REVOKE and OWNER TO.
+final class GrantTargets {
+    private static final Set<String> OF_PARAMETERS = Set.of("SET", "ALTER SYSTEM");
+
+    private GrantTargets() {}
+
+    static List<Long> grantees(GrantRights statement, DdlSession session) {
+        List<Long> grantees = new ArrayList<>();
+        for (Name grantee : statement.grantees()) {
+            boolean isPublic = grantee.text().equals("public");
+            if (isPublic && statement.withGrantOption()) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_GRANT_OPERATION,
+                        "grant options can only be granted to roles");
+            }
+            grantees.add(
+                    isPublic ? RightsDescriptor.PUBLIC : Roles.resolve(grantee, session).oid());
+        }
+        return grantees;
+    }
+
+    static Set<Right> rights(Privilege privilege, Kind kind) {
+        if (privilege.name().equals("all")) {
+            return Acls.OF_COLUMNS;
+        }
+        String name =
+                privilege.name().equals("temp")
+                        ? "TEMPORARY"
+                        : privilege.name().toUpperCase(Locale.ROOT);
+        Right right =
+                Arrays.stream(Right.values())
+                        .filter(each -> each.name().equals(name))
+                        .findAny()
+                        .orElse(null);
+        if (right == null && !OF_PARAMETERS.contains(name)) {
+            throw new QuorateException(
+                            ErrorCode.SYNTAX_ERROR,
+                            "unrecognized privilege type \"" + privilege.name() + "\"")
+                    .withPosition(privilege.position());
+        }
+        boolean isOfColumns = !privilege.columns().isEmpty();
+        if (right == null || !(isOfColumns ? Acls.OF_COLUMNS : kind.rights()).contains(right)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_GRANT_OPERATION,
+                    "invalid privilege type "
+                            + name
+                            + " for "
+                            + (isOfColumns ? "column" : kind.name().toLowerCase(Locale.ROOT)));
+        }
+        return Set.of(right);
+    }
+
+    static int column(Name name, Securable object, Schema schema) {
+        Relation relation = schema.relation(object.oid());
+        if (relation == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_GRANT_OPERATION,
+                    "column privileges are only valid for relations");
+        }
+        if (relation instanceof TablePart) {
+            throw DdlErrors.unsupported("a privilege on columns of a partition", name.position());
+        }
+        int column = Acls.column(relation, name.text());
+        if (column == 0) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist"
+                            .formatted(name.text(), object.name()));
+        }
+        return column;
+    }
+
+    static List<Securable> objects(GrantRights statement, DdlSession session) {
+        Schema schema = session.changes().open();
+        List<Securable> objects = new ArrayList<>();
+        for (QualifiedName name : statement.objects()) {
+            if (!statement.allInSchema()) {
+                objects.add(object(statement.kind(), name, session));
+                continue;
+            }
+            Kind kind =
+                    switch (statement.kind()) {
+                        case TABLE -> Kind.TABLE;
+                        case SEQUENCE -> Kind.SEQUENCE;
+                        default -> throw unsupported(statement.kind(), statement.position());
+                    };
+            DdlErrors.requireSchema(name.last(), schema, 0);
+            Securable.all(schema).stream()
+                    .filter(each -> each.kind() == kind && each.namespace().equals(name.last()))
+                    .forEach(objects::add);
+        }
+        return objects;
+    }
+
+    /// @param kind TABLE takes any relation or sequence
+    static Securable object(ObjectKind kind, QualifiedName name, DdlSession session) {
+        Schema schema = session.changes().open();
+        Securable object =
+                switch (kind) {
+                    case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> relation(kind, name, session);
+                    case DATABASE -> Securable.of(schema.catalog().requireDatabase(name.last()));
+                    case SCHEMA -> {
+                        DdlErrors.requireSchema(name.last(), schema, 0);
+                        NamespaceDescriptor namespace = schema.namespace(name.last());
+                        if (namespace == null) {
+                            throw DdlErrors.unsupported(
+                                    "a privilege on a system schema", name.position());
+                        }
+                        yield Securable.of(namespace);
+                    }
+                    case TYPE, DOMAIN -> {
+                        TypeDescriptor type = UserTypes.find(name, schema, session);
+                        if (type == null) {
+                            throw UserTypes.missing(name);
+                        }
+                        yield Securable.of(type);
+                    }
+                    default -> throw unsupported(kind, name.position());
+                };
+        if (object.isTemporary()) {
+            throw DdlErrors.unsupported("a privilege on a temporary object", name.position());
+        }
+        return object;
+    }
+
+    private static Securable relation(ObjectKind kind, QualifiedName name, DdlSession session) {
+        Schema schema = session.changes().open();
+        String namespace = ObjectNames.schemaOf(name);
+        Relation relation = schema.find(namespace, name.last(), session.searchPath());
+        if (relation instanceof SystemView) {
+            throw DdlErrors.unsupported("a privilege on a system catalog", name.position());
+        }
+        if (relation != null && kind == ObjectKind.SEQUENCE) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + name.last() + "\" is not a sequence");
+        }
+        if (relation != null) {
+            return Securable.of(relation);
+        }
+        SequenceDescriptor sequence =
+                schema.findSequence(namespace, name.last(), session.searchPath());
+        if (sequence == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_TABLE,
+                    "relation \"" + String.join(".", name.parts()) + "\" does not exist");
+        }
+        return Securable.of(sequence);
+    }
+
+    private static QuorateException unsupported(ObjectKind kind, int position) {
+        return DdlErrors.unsupported("a privilege on a " + kind.sql(), position);
+    }
+}

@@ -1,0 +1,374 @@
+package io.quorate.sql.ddl.role;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.access.StatementPrivileges;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Grant;
+import io.quorate.sql.catalog.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.ddl.resolve.Relations;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.RoleStatement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// Gives objects their owners: new ones, by OWNER TO, and by REASSIGN OWNED and DROP OWNED.
+public final class Ownership {
+    /// The order of DROP OWNED: what may depend on others comes first.
+    private static final List<String> DROP_ORDER =
+            List.of("view", "materialized view", "table", "sequence", "type", "schema");
+
+    private Ownership() {}
+
+    /// Makes a role the owner of what a statement has created, with its default privileges. A sequence of a column
+    /// goes to the owner of the table.
+    ///
+    /// @param before what the transaction saw when the statement began
+    /// @param committed the node's newest catalog, which tells what other transactions have created meanwhile
+    public static void adopt(long creator, Schema before, Catalog committed, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Schema after = changes.known();
+        if (after == before
+                || (creator == RoleDirectory.SUPERUSER && after.objects().roles().isEmpty())) {
+            return;
+        }
+        Schema others = committed.schema(after.databaseOid());
+        for (Securable object : Securable.all(after)) {
+            if (exists(object, before)
+                    || exists(object, others)
+                    || after.rights(object.oid()) != null) {
+                continue;
+            }
+            SequenceDescriptor sequence = after.sequence(object.oid());
+            long owner =
+                    sequence == null || sequence.ownerTable() == 0
+                            ? creator
+                            : Acls.owner(changes.known(), sequence.ownerTable());
+            RoleDescriptor role = RoleDirectory.find(after, owner);
+            if (role == null) {
+                throw Principal.refusal("the session's role may no longer create objects");
+            }
+            List<Grant> grants = DefaultPrivileges.of(object, role, after);
+            if (owner != RoleDirectory.SUPERUSER || grants != null) {
+                changes.put(new RightsDescriptor(object.oid(), owner, grants));
+            }
+        }
+    }
+
+    private static boolean exists(Securable object, Schema schema) {
+        long oid = object.oid();
+        return switch (object.kind()) {
+            case TABLE ->
+                    schema.table(oid) != null
+                            || (schema.find(object.namespace(), object.name(), List.of())
+                                            instanceof TablePart same
+                                    && same.oid() == oid)
+                            || schema.relation(oid) != null;
+            case SEQUENCE -> schema.sequence(oid) != null;
+            case TYPE -> schema.type(oid) != null;
+            case SCHEMA ->
+                    schema.namespaces().stream().anyMatch(namespace -> namespace.oid() == oid);
+            case DATABASE -> schema.catalog().database(oid) != null;
+            case FUNCTION -> true;
+        };
+    }
+
+    /// Runs a change that makes a relation anew under its name, such as ATTACH PARTITION, and keeps its owner and the
+    /// privileges on it as a whole.
+    public static void keep(QualifiedName name, DdlSession session, Runnable change) {
+        SchemaTransaction changes = session.changes();
+        Relation before = Relations.find(name, session);
+        long owner = before == null ? 0 : Acls.owner(changes.known(), before.oid());
+        List<Grant> grants = before == null ? null : Acls.explicit(changes.known(), before.oid());
+        change.run();
+        Relation after = Relations.find(name, session);
+        if (before != null && after != null && !Schema.isTemporary(after.schema())) {
+            changes.put(
+                    new RightsDescriptor(
+                            after.oid(),
+                            owner,
+                            grants == null
+                                    ? null
+                                    : grants.stream()
+                                            .filter(grant -> grant.column() == 0)
+                                            .toList()));
+        }
+    }
+
+    /// ALTER … OWNER TO.
+    public static void change(ObjectKind kind, QualifiedName name, Name owner, DdlSession session) {
+        Securable object = GrantTargets.object(kind, name, session);
+        Schema schema = session.changes().open();
+        SequenceDescriptor sequence = schema.sequence(object.oid());
+        TableDescriptor table = sequence == null ? null : schema.table(sequence.ownerTable());
+        if (table != null
+                && Roles.resolve(owner, session).oid() != Acls.owner(schema, table.oid())) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot change owner of sequence \"" + object.name() + "\"")
+                    .withDetail(
+                            "Sequence \"%s\" is linked to table \"%s\"."
+                                    .formatted(object.name(), table.name()));
+        }
+        change(object.oid(), owner, session);
+    }
+
+    /// For an object of any kind.
+    public static void change(long object, Name owner, DdlSession session) {
+        move(object, Roles.resolve(owner, session).oid(), session.changes());
+    }
+
+    /// The new owner takes the old one's place in the grants. A table's sequences go with it.
+    private static void move(long object, long to, SchemaTransaction changes) {
+        Schema schema = changes.open();
+        for (SequenceDescriptor sequence : schema.sequences()) {
+            if (sequence.ownerTable() == object && !Schema.isTemporary(sequence.schema())) {
+                move(sequence.oid(), to, changes);
+            }
+        }
+        changes.put(moved(schema, object, to));
+    }
+
+    private static RightsDescriptor moved(Schema schema, long object, long to) {
+        long from = Acls.owner(schema, object);
+        List<Grant> grants = Acls.explicit(schema, object);
+        if (grants == null) {
+            return new RightsDescriptor(object, to, null);
+        }
+        AclEditor acl = new AclEditor(List.of(), to, schema);
+        for (Grant each : grants) {
+            acl.add(
+                    new Grant(
+                            each.grantee() == from ? to : each.grantee(),
+                            each.grantor() == from ? to : each.grantor(),
+                            each.column(),
+                            each.rights(),
+                            each.grantable()));
+        }
+        return new RightsDescriptor(object, to, acl.grants());
+    }
+
+    /// REASSIGN OWNED and DROP OWNED, in the current database.
+    static void owned(
+            RoleStatement.Owned statement,
+            Consumer<ObjectStatement.Drop> drop,
+            DdlSession session) {
+        Name receiver = statement.receiver();
+        Principal actor = session.principal();
+        String denial =
+                "permission denied to " + (receiver == null ? "drop" : "reassign") + " objects";
+        RoleDescriptor heir = receiver == null ? null : Roles.resolve(receiver, session);
+        for (Name name : statement.roles()) {
+            RoleDescriptor role = Roles.resolve(name, session);
+            if (!actor.hasPrivilegesOf(role.oid())
+                    || (heir != null && !actor.hasPrivilegesOf(heir.oid()))) {
+                throw Principal.refusal(denial);
+            }
+            if (RoleDirectory.isBuiltIn(role.oid())) {
+                throw new QuorateException(
+                        ErrorCode.DEPENDENT_OBJECTS_STILL_EXIST,
+                        "cannot %s objects owned by role %s because they are required by the database system"
+                                .formatted(
+                                        heir == null ? "drop" : "reassign ownership of",
+                                        role.name()));
+            }
+            if (heir == null) {
+                dropOwned(role, statement, drop, session);
+                revokeAll(role.oid(), session);
+                continue;
+            }
+            for (Securable object : ownedBy(role, session.changes().open())) {
+                new StatementPrivileges(session.changes().open(), session.searchPath(), actor)
+                        .changeOwner(object, heir);
+                move(object.oid(), heir.oid(), session.changes());
+            }
+        }
+    }
+
+    private static List<Securable> ownedBy(RoleDescriptor role, Schema schema) {
+        return Securable.all(schema).stream()
+                .filter(object -> Acls.owner(schema, object.oid()) == role.oid())
+                .toList();
+    }
+
+    private static void dropOwned(
+            RoleDescriptor role,
+            RoleStatement.Owned statement,
+            Consumer<ObjectStatement.Drop> drop,
+            DdlSession session) {
+        for (String noun : DROP_ORDER) {
+            Schema schema = session.changes().open();
+            List<Securable> objects =
+                    ownedBy(role, schema).stream()
+                            .filter(object -> object.noun().equals(noun))
+                            .toList();
+            Set<Long> oids = objects.stream().map(Securable::oid).collect(Collectors.toSet());
+            List<QualifiedName> names =
+                    objects.reversed().stream()
+                            // A partition goes with its parent.
+                            .filter(object ->
+                                    !(schema.relation(object.oid()) instanceof TablePart part
+                                            && oids.contains(part.parent())))
+                            .map(object ->
+                                    new QualifiedName(
+                                            object.kind() == Kind.SCHEMA
+                                                    ? List.of(object.name())
+                                                    : List.of(object.namespace(), object.name()),
+                                            statement.position()))
+                            .toList();
+            if (!names.isEmpty()) {
+                ObjectKind kind =
+                        ObjectKind.valueOf(noun.toUpperCase(Locale.ROOT).replace(' ', '_'));
+                drop.accept(
+                        new ObjectStatement.Drop(
+                                kind,
+                                false,
+                                false,
+                                names,
+                                statement.cascade(),
+                                statement.position()));
+            }
+        }
+    }
+
+    private static void revokeAll(long role, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        Schema schema = changes.open();
+        for (Securable object : Securable.all(schema)) {
+            List<Grant> grants = Acls.explicit(schema, object.oid());
+            long owner = Acls.owner(schema, object.oid());
+            if (grants == null || owner == role || !mentions(grants, role)) {
+                continue;
+            }
+            if (!session.principal().owns(object)) {
+                session.warn(
+                        "01006", "no privileges could be revoked for \"" + object.name() + "\"");
+            } else {
+                AclEditor acl = new AclEditor(grants, owner, schema);
+                acl.revokeAll(role);
+                changes.put(new RightsDescriptor(object.oid(), owner, acl.grants()));
+            }
+        }
+        for (RoleDescriptor creator : schema.roles()) {
+            List<DefaultRights> kept = new ArrayList<>();
+            for (DefaultRights each : creator.defaultRights()) {
+                List<Grant> rest =
+                        each.grants().stream().filter(grant -> grant.grantee() != role).toList();
+                if (each.database() != schema.databaseOid()) {
+                    kept.add(each);
+                } else if (creator.oid() != role
+                        && !Set.copyOf(rest)
+                                .equals(
+                                        Set.copyOf(
+                                                each.namespace() == 0
+                                                        ? Acls.usual(each.kind(), creator.oid())
+                                                        : List.of()))) {
+                    kept.add(
+                            new DefaultRights(
+                                    each.oid(),
+                                    each.database(),
+                                    each.namespace(),
+                                    each.kind(),
+                                    rest));
+                }
+            }
+            if (!kept.equals(creator.defaultRights())) {
+                changes.put(creator.withDefaultRights(kept));
+            }
+        }
+    }
+
+    /// What keeps a role from being dropped, a line for each; objects of other databases are only counted.
+    static List<String> dependents(long role, DdlSession session) {
+        Schema current = session.changes().open();
+        List<String> lines = new ArrayList<>(dependentsIn(current, role, true, session));
+        for (Schema other : current.catalog().schemas()) {
+            int count =
+                    other.databaseOid() == current.databaseOid()
+                            ? 0
+                            : dependentsIn(other, role, false, session).size();
+            if (count > 0) {
+                lines.add(
+                        count
+                                + (count == 1 ? " object" : " objects")
+                                + " in database "
+                                + other.database().name());
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> dependentsIn(
+            Schema schema, long role, boolean withDatabases, DdlSession session) {
+        Map<Long, String> lines = new TreeMap<>();
+        for (Securable object : Securable.all(schema)) {
+            if (object.kind() == Kind.DATABASE && !withDatabases) {
+                continue;
+            }
+            String name =
+                    object.noun()
+                            + " "
+                            + (object.namespace().isEmpty()
+                                    ? object.name()
+                                    : session.shown(object.namespace(), object.name()));
+            if (Acls.owner(schema, object.oid()) == role) {
+                lines.put(object.oid(), "owner of " + name);
+            } else if (mentions(Acls.grants(schema, object), role)) {
+                lines.put(object.oid(), "privileges for " + name);
+            }
+        }
+        for (RoleDescriptor creator : schema.roles()) {
+            for (DefaultRights each : creator.defaultRights()) {
+                if (each.appliesIn(schema)
+                        && (creator.oid() == role || mentions(each.grants(), role))) {
+                    String objects =
+                            each.kind() == Kind.TABLE
+                                    ? "relations"
+                                    : each.kind().name().toLowerCase(Locale.ROOT) + "s";
+                    String place =
+                            schema.namespaces().stream()
+                                    .filter(namespace -> namespace.oid() == each.namespace())
+                                    .map(namespace -> " in schema " + namespace.name())
+                                    .collect(Collectors.joining());
+                    lines.put(
+                            each.oid(),
+                            (creator.oid() == role ? "owner of" : "privileges for")
+                                    + " default privileges on new "
+                                    + objects
+                                    + " belonging to role "
+                                    + creator.name()
+                                    + place);
+                }
+            }
+        }
+        return List.copyOf(lines.values());
+    }
+
+    private static boolean mentions(List<Grant> grants, long role) {
+        return grants.stream()
+                .anyMatch(grant -> grant.grantee() == role || grant.grantor() == role);
+    }
+}

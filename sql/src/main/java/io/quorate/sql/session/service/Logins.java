@@ -1,0 +1,191 @@
+package io.quorate.sql.session.service;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.api.ScramVerifier;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor.Attribute;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.lease.SchemaWaiter;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides who may log in. It goes by the catalog that this node has, so that a node that is cut off still takes
+/// connections; such a login is [confirmed][#confirm] once the node has caught up. Thread-safe.
+public final class Logins {
+    private static final Logger log = LoggerFactory.getLogger(Logins.class);
+
+    /// 2000-01-01 in milliseconds since 1970.
+    private static final long EPOCH_MILLIS = 946_684_800_000L;
+
+    private final Env env;
+    private final SchemaManager schemas;
+    private final ReentrantLock storing = new ReentrantLock();
+    private volatile @Nullable Initial initial;
+
+    /// The superuser's password, until it is stored.
+    private static final class Initial {
+        final String password;
+        final boolean replaces;
+
+        Initial(String password, boolean replaces) {
+            this.password = password;
+            this.replaces = replaces;
+        }
+    }
+
+    public Logins(Env env, SchemaManager schemas) {
+        this.env = env;
+        this.schemas = schemas;
+    }
+
+    /// Gives the first superuser this password before anybody logs in here.
+    ///
+    /// @param replaces whether also if it has one
+    public void setInitialPassword(String password, boolean replaces) {
+        initial = new Initial(password, replaces);
+    }
+
+    /// As [io.quorate.sql.api.SqlEngine#verifier].
+    public @Nullable ScramVerifier verifier(String user) {
+        storeInitialPassword();
+        Schema schema = roles();
+        RoleDescriptor role = RoleDirectory.find(schema, user);
+        ScramVerifier secret = RoleDirectory.superuser(schema).password();
+        ScramVerifier own = role == null ? null : role.password();
+        if (role != null && own != null) {
+            return isExpired(role) ? own.unmatchable() : own;
+        }
+        if (secret != null) {
+            return secret.decoy(user);
+        }
+        // Anybody can log in as the superuser and list the roles, so there is nothing to hide.
+        if (loginRole(user).oid() != RoleDirectory.SUPERUSER) {
+            throw refused("role \"" + user + "\" has no password, so it cannot log in")
+                    .withHint("Give it one with ALTER ROLE … PASSWORD.");
+        }
+        return null;
+    }
+
+    /// Throws INVALID_AUTHORIZATION_SPECIFICATION unless the role exists and has LOGIN.
+    public RoleDescriptor loginRole(String user) {
+        RoleDescriptor role = RoleDirectory.find(roles(), user);
+        if (role == null) {
+            throw refused("role \"" + user + "\" does not exist");
+        }
+        if (!role.has(Attribute.LOGIN)) {
+            throw refused("role \"" + user + "\" is not permitted to log in");
+        }
+        return role;
+    }
+
+    /// Checks the CONNECT privilege and the role's connection limit, which counts the sessions of all nodes.
+    public void admit(RoleDescriptor role, DatabaseDescriptor database, ClusterSessions sessions) {
+        if (!Principal.of(schemas.catalog().schema(database.oid()), role.oid())
+                .has(Right.CONNECT, Securable.of(database))) {
+            throw Principal.refusal("permission denied for database \"" + database.name() + "\"")
+                    .withDetail("User does not have CONNECT privilege.");
+        }
+        if (role.connectionLimit() >= 0
+                && !role.has(Attribute.SUPERUSER)
+                && sessions.all().stream()
+                                .filter(session -> session.user().equals(role.name()))
+                                .count()
+                        >= role.connectionLimit()) {
+            throw new QuorateException(
+                    ErrorCode.TOO_MANY_CONNECTIONS,
+                    "too many connections for role \"" + role.name() + "\"");
+        }
+    }
+
+    /// Throws if a login that was decided by an outdated catalog would not have succeeded with this one.
+    public static void confirm(RoleDescriptor login, Schema current) {
+        RoleDescriptor role = RoleDirectory.find(current, login.oid());
+        if (role == null
+                || !role.has(Attribute.LOGIN)
+                || !Objects.equals(role.password(), login.password())
+                || !Objects.equals(role.validUntil(), login.validUntil())
+                || !Principal.of(current, role.oid())
+                        .has(Right.CONNECT, Securable.of(current.database()))) {
+            throw refused("role \"" + login.name() + "\" was changed while this node was cut off")
+                    .withHint("Connect again.");
+        }
+    }
+
+    public boolean superuserHasPassword() {
+        return RoleDirectory.superuser(roles()).password() != null;
+    }
+
+    /// Needs the cluster unless there is nothing to store; after a failure it can be called again.
+    public void storeInitialPassword() {
+        if (initial == null) {
+            return;
+        }
+        storing.lock();
+        try {
+            Initial wanted = initial;
+            if (wanted != null) {
+                store(wanted);
+                initial = null;
+            }
+        } finally {
+            storing.unlock();
+        }
+    }
+
+    private void store(Initial wanted) {
+        if (wanted.replaces || !superuserHasPassword()) {
+            ScramVerifier verifier = ScramVerifier.of(wanted.password, env.random());
+            schemas.changeAlone(
+                    new SchemaWaiter(null, 0),
+                    change -> {
+                        // Another node may have been first.
+                        RoleDescriptor superuser = RoleDirectory.superuser(change.open());
+                        if (wanted.replaces || superuser.password() == null) {
+                            change.put(
+                                    superuser
+                                            .withOptions(
+                                                    superuser.attributes(),
+                                                    superuser.connectionLimit(),
+                                                    null)
+                                            .withPassword(verifier));
+                        }
+                    });
+        }
+        ScramVerifier stored = RoleDirectory.superuser(roles()).password();
+        if (stored != null && !stored.matches(wanted.password)) {
+            log.warn(
+                    "QUORATE_PASSWORD has no effect: the superuser has another password; --reset-password replaces it");
+        }
+    }
+
+    private boolean isExpired(RoleDescriptor role) {
+        String until = role.validUntil();
+        return until != null
+                && (Long) TypeText.decode(SqlType.TIMESTAMPTZ, until, SessionFormat.DEFAULT) / 1000
+                        < env.clock().wallMillis() - EPOCH_MILLIS;
+    }
+
+    private Schema roles() {
+        return schemas.catalog().schema(Catalog.SHARED);
+    }
+
+    private static QuorateException refused(String message) {
+        return new QuorateException(ErrorCode.INVALID_AUTHORIZATION_SPECIFICATION, message);
+    }
+}

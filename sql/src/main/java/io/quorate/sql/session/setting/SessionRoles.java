@@ -1,0 +1,143 @@
+package io.quorate.sql.session.setting;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The roles of a session: the one that logged in, and those of SET SESSION AUTHORIZATION and SET ROLE. The last two
+/// are settings, so they follow transactions as any setting does. For the session's thread.
+///
+/// The right to act as another role is checked against each new catalog. A session that has lost it, or whose role was
+/// dropped, has only PUBLIC's privileges until it chooses a role again.
+public final class SessionRoles {
+    static final String USER = "session_authorization";
+    static final String ROLE = "role";
+    static final String NONE = "none";
+
+    private final Settings settings;
+    private final Supplier<Schema> newest;
+    private final long authenticated;
+
+    // The settings hold names; these are the roles that had them when they were set.
+    private final Map<String, Long> users = new HashMap<>();
+    private final Map<String, Long> roles = new HashMap<>();
+
+    private @Nullable Principal current;
+    private long settingsVersion;
+
+    /// Takes the place of the session's role during [#actAs].
+    private @Nullable Long substitute;
+
+    /// @param newest the session's database with the newest privileges, whatever its transaction's snapshot
+    public SessionRoles(Settings settings, Supplier<Schema> newest, RoleDescriptor login) {
+        this.settings = settings;
+        this.newest = newest;
+        authenticated = login.oid();
+        users.put(login.name(), login.oid());
+        settings.declare(USER, login.name(), input -> acceptUser(input.value()));
+        settings.declare(ROLE, NONE, input -> acceptRole(input.value()));
+    }
+
+    /// The role whose privileges count. The same object while neither the catalog nor a setting changes.
+    public Principal principal() {
+        Schema schema = newest.get();
+        Principal known = current;
+        if (known == null || known.schema() != schema || settingsVersion != settings.version()) {
+            long role = substitute != null ? substitute : chosenRole(schema);
+            if (known == null
+                    || known.schema() != schema
+                    || known.oid() != role
+                    || known.sessionUser() != sessionUser()) {
+                known = new Principal(schema, role, sessionUser());
+            }
+            current = known;
+            settings.report("is_superuser", known.isSuperuser() ? "on" : "off");
+            settingsVersion = settings.version();
+        }
+        return known;
+    }
+
+    public String currentUserName() {
+        String role = settings.require(ROLE);
+        return nameOr(principal().oid(), role.equals(NONE) ? sessionUserName() : role);
+    }
+
+    public String sessionUserName() {
+        return nameOr(sessionUser(), settings.require(USER));
+    }
+
+    /// Runs another role's definition with that role's privileges. It cannot change the role, and the settings that
+    /// it changes are restored.
+    public void actAs(long role, Runnable work) {
+        Long before = substitute;
+        Settings.Mark mark = settings.mark();
+        substitute = role;
+        current = null;
+        try {
+            work.run();
+        } finally {
+            substitute = before;
+            current = null;
+            settings.rollbackTo(mark);
+        }
+    }
+
+    private long sessionUser() {
+        return users.getOrDefault(settings.require(USER), Principal.NOBODY);
+    }
+
+    private long chosenRole(Schema schema) {
+        long user = sessionUser();
+        String name = settings.require(ROLE);
+        long role = name.equals(NONE) ? user : roles.getOrDefault(name, Principal.NOBODY);
+        boolean isAllowed =
+                (user == authenticated || Principal.of(schema, authenticated).isSuperuser())
+                        && (role == user || Principal.of(schema, user).isMemberOf(role));
+        return isAllowed ? role : Principal.NOBODY;
+    }
+
+    private String acceptUser(String name) {
+        RoleDescriptor user = find(name);
+        if (user.oid() != authenticated
+                && !Principal.of(newest.get(), authenticated).isSuperuser()) {
+            throw Principal.refusal(
+                    "permission denied to set session authorization \"" + name + "\"");
+        }
+        users.put(name, user.oid());
+        current = null;
+        return name;
+    }
+
+    private String acceptRole(String name) {
+        if (!name.equals(NONE)) {
+            RoleDescriptor role = find(name);
+            if (!Principal.of(newest.get(), sessionUser()).isMemberOf(role.oid())) {
+                throw Principal.refusal("permission denied to set role \"" + name + "\"");
+            }
+            roles.put(name, role.oid());
+            current = null;
+        }
+        return name;
+    }
+
+    private RoleDescriptor find(String name) {
+        RoleDescriptor role = RoleDirectory.find(newest.get(), name);
+        if (role == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE, "role \"" + name + "\" does not exist");
+        }
+        return role;
+    }
+
+    private String nameOr(long oid, String otherwise) {
+        RoleDescriptor role = RoleDirectory.find(newest.get(), oid);
+        return role == null ? otherwise : role.name();
+    }
+}

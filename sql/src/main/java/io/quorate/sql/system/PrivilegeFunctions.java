@@ -1,0 +1,354 @@
+package io.quorate.sql.system;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RequiredPrivileges;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Grant;
+import io.quorate.sql.catalog.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.system.view.Oids;
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypedDatum;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// `has_table_privilege` and its relatives, `pg_has_role`, `acldefault` and `aclexplode`. An object that is given by an
+/// unknown oid gives null, and by an unknown name an error.
+///
+/// @param schema in which objects are looked up
+/// @param asker the session's role
+public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal asker) {
+    private static final Pattern INQUIRY = Pattern.compile("has_(\\w+)_privilege");
+    private static final Pattern ITEM =
+            Pattern.compile("(\"(?:[^\"]|\"\")*+\"|\\w*)=([a-zA-Z*]*)/(\"(?:[^\"]|\"\")*+\"|\\w+)");
+    private static final String GRANT_OPTION = " WITH GRANT OPTION";
+
+    public static boolean answers(String function) {
+        return function.startsWith("has_")
+                || function.startsWith("acl")
+                || function.equals("pg_has_role");
+    }
+
+    /// No argument is null.
+    public @Nullable Object call(String function, @Nullable Object[] arguments) {
+        List<Object> given =
+                Arrays.stream(arguments)
+                        .map(each -> Check.present(each, "they are strict"))
+                        .toList();
+        if (function.equals("acldefault")) {
+            return usual((String) given.get(0), (Long) given.get(1));
+        }
+        if (function.equals("aclexplode")) {
+            return explode((SqlArray) given.getFirst());
+        }
+        Matcher inquiry = INQUIRY.matcher(function);
+        String kind = inquiry.matches() ? inquiry.group(1) : "role";
+        boolean namesRole = given.size() > (kind.equals("column") ? 3 : 2);
+        Principal who =
+                namesRole
+                        ? Principal.of(asker.schema(), role(given.getFirst(), !kind.equals("role")))
+                        : asker;
+        Object object = given.get(namesRole ? 1 : 0);
+        String wanted = (String) given.getLast();
+        return switch (kind) {
+            case "role" -> hasRole(who, role(object, false), wanted);
+            case "table", "sequence", "any_column" -> onRelation(who, kind, object, null, wanted);
+            case "column" -> onRelation(who, kind, object, given.get(given.size() - 2), wanted);
+            case "schema" -> onSchema(who, object, wanted);
+            case "database" -> {
+                DatabaseDescriptor database =
+                        object instanceof Long oid
+                                ? schema.catalog().database(oid)
+                                : schema.catalog().requireDatabase((String) object);
+                yield database == null ? null : (Object) on(who, Securable.of(database), wanted);
+            }
+            case "type" -> onType(who, oid(SqlType.REGTYPE, object), wanted);
+            // Functions, languages and tablespaces are all built in.
+            case "function" -> onBuiltIn(who, Set.of(Right.EXECUTE), Right.EXECUTE, wanted);
+            case "language" -> onBuiltIn(who, Set.of(Right.USAGE), Right.USAGE, wanted);
+            case "tablespace" -> onBuiltIn(who, Set.of(Right.CREATE), null, wanted);
+            default -> throw Check.unreachable("no such inquiry is registered: " + function);
+        };
+    }
+
+    private @Nullable Boolean onRelation(
+            Principal who, String kind, Object named, @Nullable Object column, String wanted) {
+        long oid = oid(SqlType.REGCLASS, named);
+        Set<Right> valid =
+                kind.equals("table")
+                        ? Kind.TABLE.rights()
+                        : kind.equals("sequence") ? Kind.SEQUENCE.rights() : Acls.OF_COLUMNS;
+        SequenceDescriptor sequence = schema.sequence(oid);
+        Relation relation = sequence != null ? sequence.asRelation() : relation(oid);
+        if (relation == null) {
+            // An index or a composite type has no privileges.
+            return names.nameOf(SqlType.REGCLASS, oid) == null
+                    ? null
+                    : (Boolean) onBuiltIn(who, valid, null, wanted);
+        }
+        if (kind.equals("sequence") && sequence == null) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a sequence");
+        }
+        int number =
+                column instanceof String name
+                        ? Acls.column(relation, name)
+                        : column instanceof Long given ? given.intValue() : 0;
+        if (column instanceof String name && number == 0) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist"
+                            .formatted(name, relation.name()));
+        }
+        if (column != null && number >= 0 && !Acls.columns(relation).containsKey(number)) {
+            return null;
+        }
+        if (sequence == null
+                && relation instanceof SystemView
+                && RequiredPrivileges.isPublic(relation.schema(), relation.name())) {
+            return onBuiltIn(who, valid, Right.SELECT, wanted);
+        }
+        Securable object = sequence != null ? Securable.of(sequence) : Securable.of(relation);
+        Set<Integer> columns =
+                kind.equals("any_column") ? Acls.columns(relation).keySet() : Set.of(number);
+        return any(
+                wanted,
+                valid,
+                (right, withOption) ->
+                        columns.stream()
+                                .anyMatch(each ->
+                                        withOption
+                                                ? who.mayGrant(right, object, each)
+                                                : who.hasOnColumn(right, object, each)));
+    }
+
+    private @Nullable Relation relation(long oid) {
+        Relation own = schema.relation(oid);
+        return own != null
+                ? own
+                : schema.systemViews().stream()
+                        .filter(view -> view.oid() == oid)
+                        .findAny()
+                        .orElse(null);
+    }
+
+    private @Nullable Boolean onSchema(Principal who, Object named, String wanted) {
+        String name =
+                named instanceof String text
+                        ? text
+                        : Oids.schemas(schema).entrySet().stream()
+                                .filter(each -> each.getValue().equals(named))
+                                .map(Map.Entry::getKey)
+                                .findAny()
+                                .orElse(null);
+        if (name == null) {
+            return null;
+        }
+        if (!schema.hasNamespace(name)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
+        }
+        NamespaceDescriptor namespace = schema.namespace(name);
+        return namespace == null
+                ? onBuiltIn(who, Kind.SCHEMA.rights(), Right.USAGE, wanted)
+                : on(who, Securable.of(namespace), wanted);
+    }
+
+    private @Nullable Boolean onType(Principal who, long oid, String wanted) {
+        TypeDescriptor type =
+                schema.type(oid) != null ? schema.type(oid) : schema.typeOfElements(oid);
+        if (type != null) {
+            return on(who, Securable.of(type), wanted);
+        }
+        return names.nameOf(SqlType.REGTYPE, oid) == null
+                ? null
+                : (Boolean) onBuiltIn(who, Kind.TYPE.rights(), Right.USAGE, wanted);
+    }
+
+    private static boolean on(Principal who, Securable object, String wanted) {
+        return any(
+                wanted,
+                object.kind().rights(),
+                (right, withOption) ->
+                        withOption ? who.mayGrant(right, object, 0) : who.has(right, object));
+    }
+
+    /// @param ofPublic the right that everybody has
+    private static boolean onBuiltIn(
+            Principal who, Set<Right> valid, @Nullable Right ofPublic, String wanted) {
+        return any(
+                wanted,
+                valid,
+                (right, withOption) -> who.isSuperuser() || (right == ofPublic && !withOption));
+    }
+
+    /// Whether any privilege of a comma-separated list is held, each with or without its grant option.
+    private static boolean any(String list, Set<Right> valid, BiPredicate<Right, Boolean> isHeld) {
+        boolean found = false;
+        for (String written : list.split(",", -1)) {
+            String text = written.strip().toUpperCase(Locale.ROOT);
+            boolean withOption = text.endsWith(GRANT_OPTION);
+            String word =
+                    withOption ? text.substring(0, text.length() - GRANT_OPTION.length()) : text;
+            String name = word.equals("TEMP") ? "TEMPORARY" : word;
+            Right right =
+                    valid.stream()
+                            .filter(each -> each.name().equals(name))
+                            .findAny()
+                            .orElseThrow(() -> unrecognized(written));
+            found |= isHeld.test(right, withOption);
+        }
+        return found;
+    }
+
+    private static boolean hasRole(Principal who, long role, String list) {
+        boolean found = false;
+        for (String written : list.split(",", -1)) {
+            found |=
+                    switch (written.strip().toUpperCase(Locale.ROOT)) {
+                        case "USAGE" -> who.hasPrivilegesOf(role);
+                        case "MEMBER" -> who.isMemberOf(role);
+                        case "USAGE WITH GRANT OPTION",
+                                "USAGE WITH ADMIN OPTION",
+                                "MEMBER WITH GRANT OPTION",
+                                "MEMBER WITH ADMIN OPTION" ->
+                                who.isAdminOf(role);
+                        default -> throw unrecognized(written);
+                    };
+        }
+        return found;
+    }
+
+    private SqlArray usual(String letter, long owner) {
+        // Unlike pg_default_acl, this function has a small letter for sequences.
+        Kind kind =
+                Arrays.stream(Kind.values())
+                        .filter(each ->
+                                letter.equals(
+                                        each == Kind.SEQUENCE
+                                                ? "s"
+                                                : String.valueOf(each.letter())))
+                        .findAny()
+                        .orElse(null);
+        List<Grant> grants =
+                kind != null
+                        ? Acls.usual(kind, owner)
+                        : switch (letter) {
+                            case "c" -> List.of();
+                            case "l" -> Acls.usual(Kind.TYPE, owner);
+                            case "F", "S" ->
+                                    List.of(
+                                            new Grant(
+                                                    owner,
+                                                    owner,
+                                                    0,
+                                                    Set.of(Right.USAGE),
+                                                    Set.of()));
+                            case "t" ->
+                                    List.of(
+                                            new Grant(
+                                                    owner,
+                                                    owner,
+                                                    0,
+                                                    Set.of(Right.CREATE),
+                                                    Set.of()));
+                            case "L" ->
+                                    List.of(
+                                            new Grant(
+                                                    owner,
+                                                    owner,
+                                                    0,
+                                                    Set.of(Right.SELECT, Right.UPDATE),
+                                                    Set.of()));
+                            default ->
+                                    throw new QuorateException(
+                                            ErrorCode.INVALID_PARAMETER_VALUE,
+                                            "unrecognized objtype abbreviation: " + letter);
+                        };
+        return SqlArray.of(
+                SqlType.TEXT, grants.stream().map(grant -> Acls.item(schema, grant)).toList());
+    }
+
+    /// Records of grantor, grantee, privilege and whether it is grantable.
+    private Iterator<?> explode(SqlArray items) {
+        List<List<TypedDatum>> rows = new ArrayList<>();
+        for (Object each : items.toArray()) {
+            Matcher item = ITEM.matcher(String.valueOf(each));
+            if (!item.matches()) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_TEXT_REPRESENTATION,
+                        "invalid ACL item: \"" + each + "\"");
+            }
+            for (Right right : Right.values()) {
+                if (item.group(2).indexOf(right.letter()) >= 0) {
+                    rows.add(
+                            List.of(
+                                    new TypedDatum(SqlType.OID, roleInItem(item.group(3))),
+                                    new TypedDatum(SqlType.OID, roleInItem(item.group(1))),
+                                    new TypedDatum(SqlType.TEXT, right.name()),
+                                    new TypedDatum(
+                                            SqlType.BOOL,
+                                            item.group(2).contains(right.letter() + "*"))));
+                }
+            }
+        }
+        return rows.iterator();
+    }
+
+    private long roleInItem(String written) {
+        return written.isEmpty()
+                ? RightsDescriptor.PUBLIC
+                : role(
+                        written.startsWith("\"")
+                                ? written.substring(1, written.length() - 1).replace("\"\"", "\"")
+                                : written,
+                        false);
+    }
+
+    private long role(Object named, boolean mayBePublic) {
+        if (named instanceof Long oid) {
+            return oid;
+        }
+        return mayBePublic && named.equals("public")
+                ? RightsDescriptor.PUBLIC
+                : RoleDirectory.require(asker.schema(), (String) named).oid();
+    }
+
+    private long oid(SqlType regType, Object named) {
+        Long oid = named instanceof Long given ? given : names.oidOf(regType, (String) named);
+        if (oid == null) {
+            throw ObjectNames.undefined(regType, (String) named);
+        }
+        return oid;
+    }
+
+    private static QuorateException unrecognized(String privilege) {
+        return new QuorateException(
+                ErrorCode.INVALID_PARAMETER_VALUE,
+                "unrecognized privilege type: \"" + privilege.strip() + "\"");
+    }
+}
