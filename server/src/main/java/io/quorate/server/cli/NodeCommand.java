@@ -2,7 +2,6 @@ package io.quorate.server.cli;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
-import io.quorate.server.net.PeerTls;
 import io.quorate.server.net.TcpNetwork;
 import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
@@ -10,12 +9,14 @@ import io.quorate.server.node.PlantedFault;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
-import java.net.InetAddress;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
     @Mixin private StorageOptions storage = new StorageOptions();
+    @Mixin private SecurityOptions security = new SecurityOptions();
 
     @Option(
             names = "--id",
@@ -115,7 +117,7 @@ final class NodeCommand implements Callable<Integer> {
     private @Nullable String fault;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Map<NodeId, InetSocketAddress> named = namedPeers();
         long clusterId = Addresses.clusterId(cluster);
         NodeFaults faults = faults();
@@ -131,15 +133,20 @@ final class NodeCommand implements Callable<Integer> {
             throw new IllegalStateException("--listen and --pg-port need different ports");
         }
         NodeIdentity.Flags flags = flags(named, peerAddress);
+        security.load();
+        PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+        SecurityOptions.print(security.tlsWarnings(pgAddress, peerAddress), err);
         if (fault != null) {
             FaultInjectionMarker.require(data);
         }
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
         NodeIdentity.Found found =
-                new NodeIdentity(data.toAbsolutePath(), networkId, flags, PeerTls.NONE).find();
+                new NodeIdentity(data.toAbsolutePath(), networkId, flags, security.peerTls())
+                        .find();
         NodeId self = found.self().id();
-        TcpNetwork network = new TcpNetwork(self, networkId, peerAddress, Map.of());
+        TcpNetwork network =
+                new TcpNetwork(self, networkId, peerAddress, Map.of(), security.peerTls());
         found.directory().subscribe(map -> network.setPeers(Addresses.ofOthers(self, map, named)));
         MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, new Running());
         network.attach(env);
@@ -158,10 +165,11 @@ final class NodeCommand implements Callable<Integer> {
             boolean isDone = waiting.getCount() == 0 && found.directory().map().isRemoved(self);
             Running.exit(why, isDone ? 0 : 1);
         });
-        node.listen(pgAddress);
-        InetAddress host = pgAddress.getAddress();
-        Running.awaitAnswer(
-                host.isAnyLocalAddress() ? "127.0.0.1" : host.getHostAddress(), node.port());
+        security.setPassword(node);
+        node.listen(pgAddress, security.clientTls());
+        Running.awaitReady(node);
+        SecurityOptions.print(
+                SecurityOptions.passwordWarnings(pgAddress, node.superuserHasPassword()), err);
         waiting.countDown();
         return Running.untilStopped(
                 () -> report(node),

@@ -56,7 +56,7 @@ final class RehearseCommand implements Callable<Integer> {
                         NodeFaults.NONE,
                         new Running())) {
             List<Integer> ports = cluster.listen(HOST, 0, false);
-            ports.forEach(port -> Running.awaitAnswer(HOST, port, Duration.ofMinutes(1)));
+            cluster.nodes().forEach(node -> Running.awaitReady(node, Duration.ofMinutes(1)));
             List<String> statements = statements();
             for (int round = 0; round < ROUNDS; round++) {
                 int port = ports.get(round % NODES);

@@ -3,9 +3,7 @@ package io.quorate.server.cli;
 import io.quorate.common.env.MachineEnv.Halt;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
+import io.quorate.server.node.QuorateNode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -30,32 +28,28 @@ final class Running implements Halt {
         Runtime.getRuntime().halt(3);
     }
 
-    /// Waits until SQL is answered at the port, however long the other nodes take.
-    static void awaitAnswer(String host, int port) {
-        awaitAnswer(host, port, ChronoUnit.FOREVER.getDuration());
+    /// Waits until the node can serve SQL, however long the other nodes take.
+    static void awaitReady(QuorateNode node) {
+        awaitReady(node, ChronoUnit.FOREVER.getDuration());
     }
 
-    static void awaitAnswer(String host, int port, Duration timeout) {
-        String url =
-                "jdbc:postgresql://%s:%d/quorate?user=quorate&connectTimeout=5"
-                        .formatted(host.contains(":") ? "[" + host + "]" : host, port);
+    static void awaitReady(QuorateNode node, Duration timeout) {
         long began = System.nanoTime();
         String logged = null;
         while (true) {
-            try (Connection connection = DriverManager.getConnection(url);
-                    var statement = connection.createStatement()) {
-                statement.execute("SELECT 1");
+            try {
+                node.prepareLogins();
                 return;
-            } catch (SQLException notYet) {
+            } catch (QuorateException notYet) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - began);
                 if (waited.compareTo(timeout) > 0) {
                     throw new IllegalStateException(
-                            "no answer at port " + port + ": " + notYet.getMessage(), notYet);
+                            node.id() + " is not ready: " + notYet.getMessage(), notYet);
                 }
                 if (waited.toSeconds() >= NOTICE_SECONDS
-                        && !Objects.equals(logged, notYet.getSQLState())) {
-                    logged = notYet.getSQLState();
-                    log.warn("not ready yet port={} reason=\"{}\"", port, notYet.getMessage());
+                        && !Objects.equals(logged, notYet.code().sqlState())) {
+                    logged = notYet.code().sqlState();
+                    log.warn("not ready yet node={} reason=\"{}\"", node.id(), notYet.getMessage());
                 }
                 LockSupport.parkNanos(PROBE_NANOS);
             }

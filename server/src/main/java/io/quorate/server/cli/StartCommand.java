@@ -4,6 +4,7 @@ import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.StorageConfig;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +33,7 @@ final class StartCommand implements Callable<Integer> {
 
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
     @Mixin private StorageOptions storage = new StorageOptions();
+    @Mixin private SecurityOptions security = new SecurityOptions();
 
     @Option(
             names = "--data",
@@ -56,12 +58,13 @@ final class StartCommand implements Callable<Integer> {
     private int nodes = 3;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalStateException("--nodes is 1 to 7, not " + nodes);
         }
         checkPorts();
         checkDirectory();
+        security.load();
         LocalCluster cluster =
                 LocalCluster.start(
                         nodes,
@@ -74,8 +77,14 @@ final class StartCommand implements Callable<Integer> {
         Integer wanted = pgPort;
         List<Integer> ports;
         try {
-            ports = cluster.listen(HOST, wanted == null ? DEFAULT_PORT : wanted, wanted != null);
-            ports.forEach(port -> Running.awaitAnswer(HOST, port));
+            cluster.nodes().forEach(security::setPassword);
+            ports =
+                    cluster.listen(
+                            HOST,
+                            wanted == null ? DEFAULT_PORT : wanted,
+                            wanted != null,
+                            security.clientTls());
+            cluster.nodes().forEach(Running::awaitReady);
         } catch (RuntimeException failed) {
             cluster.close();
             throw failed;

@@ -8,6 +8,7 @@ import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.env.Turns;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.HeapBudget;
+import io.quorate.pgwire.ClientTls;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.server.net.LocalHub;
@@ -21,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 
 /// Several nodes in this process, each with a directory of its own below one.
 public final class LocalCluster implements AutoCloseable {
@@ -150,10 +152,16 @@ public final class LocalCluster implements AutoCloseable {
     /// Serves PostgreSQL clients: each node at the first free port from `firstPort` on, or at exactly
     /// `firstPort`, the next, and so on where `exact`. Port 0 means any.
     public List<Integer> listen(String host, int firstPort, boolean exact) {
+        return listen(host, firstPort, exact, null);
+    }
+
+    /// @param tls null to offer clients none
+    public List<Integer> listen(
+            String host, int firstPort, boolean exact, @Nullable ClientTls tls) {
         int next = firstPort;
         List<Integer> ports = new ArrayList<>();
         for (QuorateNode node : nodes) {
-            next = Ports.listen(node, host, next, exact);
+            next = Ports.listen(node, host, next, exact, tls);
             ports.add(node.port());
             next = firstPort == 0 ? 0 : next + 1;
         }
@@ -178,10 +186,11 @@ public final class LocalCluster implements AutoCloseable {
     private static final class Ports {
         private static final int TRIES = 100;
 
-        static int listen(QuorateNode node, String host, int port, boolean exact) {
+        static int listen(
+                QuorateNode node, String host, int port, boolean exact, @Nullable ClientTls tls) {
             for (int tried = 0; ; tried++) {
                 try {
-                    node.listen(new InetSocketAddress(host, port + tried));
+                    node.listen(new InetSocketAddress(host, port + tried), tls);
                     return node.port();
                 } catch (RuntimeException | Error e) {
                     throw e;

@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.error.QuorateException;
+import io.quorate.pgwire.ClientTls;
 import io.quorate.pgwire.PgServer;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
@@ -169,7 +170,29 @@ public final class QuorateNode implements AutoCloseable {
 
     /// Begins to serve PostgreSQL clients. Throws [java.net.BindException] when the port is taken.
     public void listen(InetSocketAddress address) {
-        pgServer.set(PgServer.start(env, sql, address));
+        listen(address, null);
+    }
+
+    /// @param tls null to offer clients none
+    public void listen(InetSocketAddress address, @Nullable ClientTls tls) {
+        pgServer.set(PgServer.start(env, sql, address, tls));
+    }
+
+    /// Gives the first superuser a password before anybody logs in here.
+    ///
+    /// @param replaces whether also if it has one
+    public void setInitialPassword(String password, boolean replaces) {
+        sql.setInitialPassword(password, replaces);
+    }
+
+    /// Does what the first login would wait for. Throws [QuorateException] while the cluster does not answer.
+    public void prepareLogins() {
+        sql.prepareLogins();
+    }
+
+    /// False while anybody can log in as the first superuser.
+    public boolean superuserHasPassword() {
+        return sql.superuserHasPassword();
     }
 
     public NodeId id() {

@@ -1,0 +1,130 @@
+package io.quorate.server.cli;
+
+import io.quorate.pgwire.ClientTls;
+import io.quorate.server.net.PeerTls;
+import io.quorate.server.node.QuorateNode;
+import io.quorate.server.security.NodeCertificates;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// TLS and the superuser's password, for the commands that serve clients. The password comes only from the
+/// environment: a command line is visible to every user of the machine.
+final class SecurityOptions {
+    private static final String PASSWORD = "QUORATE_PASSWORD";
+
+    @Option(
+            names = "--certs",
+            paramLabel = "DIR",
+            description = "what `quorate cert` wrote; turns on TLS for clients and between nodes")
+    private @Nullable Path directory;
+
+    @Option(
+            names = "--plaintext-clients",
+            paramLabel = "WHO",
+            description =
+                    "who may connect without TLS despite --certs: none, loopback or any (default: loopback)")
+    private @Nullable String plaintext;
+
+    @Option(
+            names = "--reset-password",
+            description =
+                    "replace the superuser's password with QUORATE_PASSWORD, which otherwise applies only while it has none")
+    private boolean resetsPassword;
+
+    private @Nullable NodeCertificates certificates;
+
+    /// Checks the options and reads the certificates, before anything is changed.
+    void load() throws IOException {
+        if (resetsPassword && password().isEmpty()) {
+            throw new IllegalStateException(
+                    "--reset-password needs the new password in " + PASSWORD);
+        }
+        if (directory == null && plaintext != null && plaintext() != ClientTls.Plaintext.ANY) {
+            throw new IllegalStateException("--plaintext-clients=" + plaintext + " needs --certs");
+        }
+        plaintext();
+        certificates = directory == null ? null : new NodeCertificates(directory);
+    }
+
+    PeerTls peerTls() {
+        return certificates == null ? PeerTls.NONE : PeerTls.of(certificates);
+    }
+
+    /// Null without `--certs`.
+    @Nullable ClientTls clientTls() {
+        return certificates == null ? null : new ClientTls(certificates, plaintext());
+    }
+
+    /// Before the node listens.
+    void setPassword(QuorateNode node) {
+        if (!password().isEmpty()) {
+            node.setInitialPassword(password(), resetsPassword);
+        }
+    }
+
+    /// What is exposed for want of TLS.
+    List<String> tlsWarnings(InetSocketAddress clients, InetSocketAddress peers) {
+        List<String> warnings = new ArrayList<>();
+        if (certificates == null && isExposed(peers)) {
+            warnings.add(
+                    "anyone who can reach "
+                            + Addresses.text(peers)
+                            + " can pose as a node, and read and change all data without a password; give --certs");
+        }
+        if (isExposed(clients)
+                && (certificates == null || plaintext() == ClientTls.Plaintext.ANY)) {
+            warnings.add(
+                    "clients connect to "
+                            + Addresses.text(clients)
+                            + " without TLS, so their traffic can be read and altered; "
+                            + (certificates == null
+                                    ? "give --certs"
+                                    : "leave out --plaintext-clients=any"));
+        }
+        return warnings;
+    }
+
+    static List<String> passwordWarnings(InetSocketAddress clients, boolean superuserHasPassword) {
+        return superuserHasPassword || !isExposed(clients)
+                ? List.of()
+                : List.of(
+                        "anyone who can reach "
+                                + Addresses.text(clients)
+                                + " can log in as the superuser, who has no password; set "
+                                + PASSWORD);
+    }
+
+    /// Whatever the log level.
+    static void print(List<String> warnings, PrintWriter err) {
+        warnings.forEach(warning -> err.println("quorate: WARNING, INSECURE: " + warning));
+        err.flush();
+    }
+
+    private static boolean isExposed(InetSocketAddress address) {
+        return !address.getAddress().isLoopbackAddress();
+    }
+
+    private static String password() {
+        return System.getenv().getOrDefault(PASSWORD, "");
+    }
+
+    private ClientTls.Plaintext plaintext() {
+        return switch (Objects.requireNonNullElse(plaintext, "loopback")) {
+            case "none" -> ClientTls.Plaintext.NONE;
+            case "loopback" -> ClientTls.Plaintext.LOOPBACK;
+            case "any" -> ClientTls.Plaintext.ANY;
+            default ->
+                    throw new IllegalStateException(
+                            "--plaintext-clients is none, loopback or any, not \""
+                                    + plaintext
+                                    + "\"");
+        };
+    }
+}
