@@ -296,6 +296,10 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         }
         requireWritable("nextval()", sequenceOid);
         long value = sequences.next(sequence(sequenceOid));
+        Transaction running = alone == null ? transactions.current() : alone;
+        if (running != null) {
+            running.dependOn(services.sequences().loggedAt());
+        }
         drawn.put(sequenceOid, value);
         lastDrawn = sequenceOid;
         return value;

@@ -5,9 +5,12 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply;
+import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
+import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +58,12 @@ public final class CatalogImage {
         putVersion(transaction, catalog.version() + 1);
     }
 
-    /// Replaces the catalog by the rows of another cluster's, at a version above those of both.
+    /// Replaces the catalog by the rows of another cluster's, at a version above those of both. The first superuser keeps
+    /// its password if it has one, so that a restore neither opens a cluster nor locks its operator out.
     public static void replace(
             CatalogStore store, Transaction transaction, Map<ByteSlice, ByteSlice> rows) {
         long version = store.version(transaction);
+        ByteSlice ownSuperuser = transaction.get(SUPERUSER_KEY);
         objectKeys(transaction).forEach(transaction::delete);
         for (Map.Entry<ByteSlice, ByteSlice> row : rows.entrySet()) {
             if (row.getKey().equals(CatalogStore.VERSION_KEY)) {
@@ -66,6 +71,13 @@ public final class CatalogImage {
             } else if (isObject(row.getKey())) {
                 transaction.put(row.getKey(), row.getValue());
             }
+        }
+        ScramVerifier password =
+                ownSuperuser == null ? null : RoleCodec.readRole(ownSuperuser).password();
+        if (ownSuperuser != null && password != null) {
+            RoleDescriptor superuser =
+                    RoleCodec.readRole(rows.getOrDefault(SUPERUSER_KEY, ownSuperuser));
+            transaction.put(SUPERUSER_KEY, RoleCodec.write(superuser.withPassword(password)));
         }
         putVersion(transaction, version + 1);
     }
