@@ -29,6 +29,8 @@ public final class LockClient {
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
     private static final long WATCH_NANOS = 250 * NANOS_PER_MILLI;
 
+    private static final long LEAVE_NANOS = 200 * NANOS_PER_MILLI;
+
     /// As long as a statement waits for the oracle.
     private static final long PATIENCE_NANOS = 10_000 * NANOS_PER_MILLI;
 
@@ -73,7 +75,16 @@ public final class LockClient {
     public void stop() {
         stopped = true;
         wake();
-        leave();
+        // The last nodes of a cluster to stop have no host.
+        Promise<Boolean> left = new Promise<>();
+        env.tasks()
+                .start(
+                        "lock-lease-leave",
+                        () -> {
+                            leave();
+                            left.complete(true);
+                        });
+        left.await(env, LEAVE_NANOS);
     }
 
     /// The host has news.

@@ -173,6 +173,8 @@ final class NodeClaims {
     }
 
     /// Begins the next report. [#finish] must follow before another begins.
+    ///
+    /// @param isAwaited whether a session needs the lease
     Report begin(boolean isAwaited) {
         return get(() -> {
             LockLease current = lease;
@@ -186,7 +188,9 @@ final class NodeClaims {
                             term,
                             ++sequence,
                             marksSeen,
-                            isAwaited || undecided > 0 ? Intent.PROCEED : Intent.RENEW,
+                            (isAwaited && !hasMarks) || undecided > 0
+                                    ? Intent.PROCEED
+                                    : Intent.RENEW,
                             Collections.unmodifiableMap(changed));
             return new Report(sync, changes, clock.bootNanos());
         });

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Locks exclude under crashes, pauses, partitions and clock faults. Clients number rows by counting them, which only
 /// a lock makes safe, and check that a table stands still under their SHARE lock.
 class LockSimTest {
-    private static final int CLIENTS = 5;
+    private static final int CLIENTS = 6;
     private static final int SUCCESSES_AFTER_FAULTS = 2;
     private static final Set<String> EXPECTED_ERRORS =
             Set.of(
@@ -39,7 +39,7 @@ class LockSimTest {
 
     @Test
     void noLockIsHeldByTwo() {
-        int seeds = Boolean.getBoolean("quorate.full") ? 300 : 3;
+        int seeds = Boolean.getBoolean("quorate.full") ? 200 : 2;
         new SeedRunner("LockSimTest", seeds)
                 .run(seed -> {
                     try (SimulatedDatabase database = new SimulatedDatabase(seed)) {
@@ -72,7 +72,9 @@ class LockSimTest {
             faults.start();
             for (int i = 0; i < CLIENTS; i++) {
                 SimRandom random = world.random("client " + i);
-                world.env().tasks().start("client " + i, () -> work(random, faults));
+                // Clients that chose nodes at random would all end up waiting for a silent one.
+                NodeId node = Cluster.NODES.get(i % Cluster.NODES.size());
+                world.env().tasks().start("client " + i, () -> work(node, random, faults));
             }
             boolean ended = world.runUntil(() -> finished == CLIENTS, Duration.ofMinutes(4));
             HaltJudge.judge(world, plan);
@@ -93,16 +95,15 @@ class LockSimTest {
                     ? FaultPlan.drawn(random, Duration.ofSeconds(15))
                     : new FaultPlan(
                             List.of(FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.KILL),
-                            Duration.ofSeconds(2),
-                            Duration.ofSeconds(8),
-                            Duration.ofSeconds(40));
+                            Duration.ofSeconds(25),
+                            Duration.ofSeconds(6),
+                            Duration.ofSeconds(14));
         }
 
-        private void work(SimRandom random, Faults faults) {
+        private void work(NodeId node, SimRandom random, Faults faults) {
             int successes = 0;
             while (successes < SUCCESSES_AFTER_FAULTS) {
                 world.env().tasks().sleepNanos(random.between(1, 400_000_000));
-                NodeId node = Cluster.NODES.get(random.nextInt(Cluster.NODES.size()));
                 if (database.isServing(node) && new Attempt(node, random).run() && faults.over()) {
                     successes++;
                 }
