@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
@@ -162,6 +164,17 @@ public final class Schema {
             throw Catalog.databaseDropped();
         }
         return database;
+    }
+
+    /// Throws FEATURE_NOT_SUPPORTED for a name of three parts that begins with another database.
+    public void refuseOtherDatabase(List<String> name) {
+        if (name.size() == 3 && !name.getFirst().equals(database().name())) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "cross-database references are not implemented: \""
+                            + String.join(".", name)
+                            + "\"");
+        }
     }
 
     /// Finds a relation: in `schema` if it is given, otherwise in pg_catalog and then along the search

@@ -190,6 +190,7 @@ final class CopyStatements {
     }
 
     private Relation relation(QualifiedName name, Schema schema) {
+        schema.refuseOtherDatabase(name.parts());
         List<String> qualifier = name.qualifier();
         Relation found =
                 schema.find(

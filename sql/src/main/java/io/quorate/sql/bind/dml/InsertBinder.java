@@ -22,6 +22,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
@@ -93,7 +94,8 @@ public final class InsertBinder {
                                 : query(insert, source, target, scope);
         commonTables.sourceBound();
         BoundConflict conflict = new ConflictBinder(binding, queries, target, scope).bind(insert);
-        List<Output> returning = returning(insert, target, scope);
+        List<Output> returning =
+                returning(insert, target, conflict != null && conflict.updates(), scope);
         return new BoundInsert(
                 commonTables.ofWholeChange(),
                 table,
@@ -292,14 +294,21 @@ public final class InsertBinder {
         return complete;
     }
 
-    private List<Output> returning(DataStatement.Insert insert, Target target, Scope base) {
+    private List<Output> returning(
+            DataStatement.Insert insert, Target target, boolean mayUpdate, Scope base) {
         Name alias = insert.alias();
         FromBinder.Item item =
                 target.item(
                         new FromBinder(binding, queries, false),
                         alias == null ? null : new TableExpression.TableAlias(alias, List.of()),
                         false);
-        Scope scope = item.scope(base);
+        Scope scope =
+                item.withSystemColumn(
+                                SystemColumns.ofInsert(
+                                        target.table(),
+                                        mayUpdate,
+                                        item.tables().getFirst().alias()))
+                        .scope(base);
         return Selection.bind(
                 insert.returning(), new ExpressionBinder(binding, scope, Place.RETURNING), true);
     }

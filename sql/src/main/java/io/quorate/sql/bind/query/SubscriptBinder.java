@@ -14,13 +14,16 @@ import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.array.ArraySlice;
 import io.quorate.sql.function.array.PartAssignment;
 import io.quorate.sql.function.array.SliceAssignment;
+import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.StringTypes;
 import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,8 @@ public final class SubscriptBinder {
     private static final int SLICE_OID = -1000;
 
     private static final int ASSIGNMENT_OID = -999;
+    private static final int NAME_BYTE_OID = -998;
+    private static final int NAME_BYTES = 64;
 
     private final ExpressionBinder expressions;
     private final Coercer coercer;
@@ -49,6 +54,11 @@ public final class SubscriptBinder {
         if (value.type().kind() == TypeKind.JSONB) {
             return path(value, accessors, position);
         }
+        if (value.type().kind() == TypeKind.NAME
+                && accessors.size() == 1
+                && accessors.getFirst() instanceof Accessor.Index index) {
+            return byteOfName(value, subscript(index.index()));
+        }
         SqlType element = value.type().elementWithTypmod();
         if (element == null || !value.type().isArray()) {
             throw noSubscripts(value.type(), position);
@@ -64,6 +74,33 @@ public final class SubscriptBinder {
             }
         }
         return new Expr.Subscript(children, element);
+    }
+
+    /// A `name` is also an array of `"char"`, from 0 and padded with zeros. pg_dump reads it so.
+    private static Expr byteOfName(Expr name, Expr index) {
+        Implementation implementation =
+                (_, arguments) -> {
+                    byte[] bytes = Args.textAt(arguments, 0).getBytes(StandardCharsets.UTF_8);
+                    long at = Args.longAt(arguments, 1);
+                    if (at < 0 || at >= NAME_BYTES) {
+                        return null;
+                    }
+                    return at >= bytes.length
+                            ? ""
+                            : StringTypes.fitChar("\\%03o".formatted(bytes[(int) at] & 0xff));
+                };
+        Callee callee =
+                new Callee(
+                        NAME_BYTE_OID,
+                        "name_byte",
+                        null,
+                        List.of(name.type(), index.type()),
+                        SqlType.CHAR,
+                        true,
+                        false,
+                        Volatility.IMMUTABLE,
+                        implementation);
+        return new Expr.Call(callee, List.of(name, index));
     }
 
     /// What a column is after `SET column[…] = value`, or with a value given to a part of it.

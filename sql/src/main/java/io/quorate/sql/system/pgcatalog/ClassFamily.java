@@ -191,16 +191,14 @@ public final class ClassFamily {
                 column(rows, table.oid(), column.id(), column)
                         .set("attislocal", listed.part() == null)
                         .set("attinhcount", listed.part() == null ? 0 : 1)
-                        .set("atttypmod", column.domain() == 0 ? column.type().typmod() : -1)
+                        .set("atttypmod", typmod(column))
                         .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
                         .set("atthasdef", hasDefault(column))
                         .set("attndims", column.dimensions())
                         .set("atthasmissing", column.missing() != null)
                         .set("attidentity", identity(column))
                         .set("attgenerated", column.isGenerated() ? "s" : "")
-                        .set(
-                                "atttypid",
-                                column.domain() == 0 ? column.type().oid() : column.domain());
+                        .set("atttypid", typeOid(column));
             }
             for (IndexDescriptor index : visibleIndexes(table)) {
                 indexColumns(rows, table, index);
@@ -229,6 +227,15 @@ public final class ClassFamily {
         }
     }
 
+    private static long typeOid(ColumnDescriptor column) {
+        return column.domain() == 0 ? column.type().oid() : column.domain();
+    }
+
+    /// A domain has the modifier of its base type.
+    private static long typmod(ColumnDescriptor column) {
+        return column.domain() == 0 ? column.type().typmod() : -1;
+    }
+
     /// pg_dump requires the numbers of a table's columns to have no gaps.
     private void droppedColumns(RowSet rows, TableDescriptor table) {
         BitSet used = new BitSet();
@@ -254,6 +261,8 @@ public final class ClassFamily {
                 IndexDescriptor.columnNames(columns.stream().map(ColumnDescriptor::name).toList());
         for (int i = 0; i < names.size(); i++) {
             column(rows, index.oid(), i + 1, columns.get(i))
+                    .set("atttypid", typeOid(columns.get(i)))
+                    .set("atttypmod", typmod(columns.get(i)))
                     .set("attname", names.get(i))
                     .set("attnotnull", false);
         }
