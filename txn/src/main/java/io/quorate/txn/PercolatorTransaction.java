@@ -104,7 +104,7 @@ final class PercolatorTransaction implements Transaction {
         this.locks = new TransactionLocks(services, options, buffer, this::age);
         this.reads =
                 options.isolation() == Isolation.SERIALIZABLE && !options.readOnly()
-                        ? new ReadSet()
+                        ? new ReadSet(services.memory())
                         : null;
 
         this.pessimistic = options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
@@ -620,7 +620,14 @@ final class PercolatorTransaction implements Transaction {
         buffer.rollbackTo(target.writes());
         statementMark = Math.min(statementMark, target.writes());
         // The client has seen those rows, and no lock protects them any more.
-        locks.rollbackTo(target.locks(), startedAt(), this::countAsRead);
+        locks.rollbackTo(
+                target.locks(),
+                startedAt(),
+                key -> {
+                    if (reads != null) {
+                        reads.addUncounted(key);
+                    }
+                });
     }
 
     @Override
@@ -693,8 +700,11 @@ final class PercolatorTransaction implements Transaction {
         }
     }
 
-    /// Lets garbage collection pass the snapshot.
+    /// Lets go of the reads, and garbage collection pass the snapshot.
     private void stopRunning() {
+        if (reads != null) {
+            reads.release();
+        }
         if (age != null) {
             services.running().ended(age.start());
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
@@ -36,6 +37,7 @@ import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -101,6 +103,15 @@ final class ScriptWorld {
                                             line.time("start"),
                                             Timestamp.ZERO,
                                             line.has("rollback_if_missing"))));
+            case "store_lock" -> {
+                EngineBatch batch = new EngineBatch();
+                batch.put(
+                        Family.LOCK,
+                        line.key("key"),
+                        ByteSlice.wrap(HexFormat.of().parseHex(line.text("hex"))));
+                engine.write(batch);
+                yield List.of();
+            }
             case "validate" -> validate(line);
             case "resolve" ->
                     write(

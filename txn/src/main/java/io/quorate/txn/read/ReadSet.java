@@ -2,6 +2,7 @@ package io.quorate.txn.read;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.txn.api.WriteMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,6 +22,10 @@ public final class ReadSet {
     /// What a span takes besides its keys.
     private static final int SPAN_BYTES = 160;
 
+    /// Write memory is taken in such steps, but for the first.
+    private static final long STEP_BYTES = 32 << 10;
+
+    private final WriteMemory memory;
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -29,12 +34,15 @@ public final class ReadSet {
 
     private final List<KeyRange> excluded = new ArrayList<>(1);
     private long bytes;
+    private long takenBytes;
+    private boolean isReleased;
 
-    public ReadSet() {
-        this(BYTES_MAX);
+    public ReadSet(WriteMemory memory) {
+        this(memory, BYTES_MAX);
     }
 
-    ReadSet(long bytesMax) {
+    ReadSet(WriteMemory memory, long bytesMax) {
+        this.memory = memory;
         this.bytesMax = bytesMax;
     }
 
@@ -52,7 +60,17 @@ public final class ReadSet {
         add(new KeyRange(key, key.successor()));
     }
 
+    /// For a rollback, which must not fail. The next read is charged for it.
+    public void addUncounted(ByteSlice key) {
+        add(new KeyRange(key, key.successor()), false);
+    }
+
+    /// Throws if there is no memory for it.
     public void add(KeyRange span) {
+        add(span, true);
+    }
+
+    private void add(KeyRange span, boolean isCounted) {
         lock.lock();
         try {
             if (span.isEmpty() || isKnown(span)) {
@@ -62,6 +80,22 @@ public final class ReadSet {
             while (bytes > bytesMax && spans.size() > 1) {
                 coalesce();
             }
+            while (isCounted && !isReleased && bytes > takenBytes + STEP_BYTES) {
+                memory.take(STEP_BYTES, takenBytes);
+                takenBytes += STEP_BYTES;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Gives the memory back. A page that was fetched ahead may still be added.
+    public void release() {
+        lock.lock();
+        try {
+            isReleased = true;
+            memory.giveBack(takenBytes);
+            takenBytes = 0;
         } finally {
             lock.unlock();
         }

@@ -1,9 +1,12 @@
 package io.quorate.txn.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.txn.api.WriteMemory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -12,12 +15,26 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReadSetTest {
+    private final WriteMemory memory = new WriteMemory(1 << 20);
+
+    @Test
+    void itCountsAgainstWriteMemory() {
+        ReadSet reads = new ReadSet(memory);
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 10_000)
+                                .forEach(i -> reads.add(ByteSlice.utf8("key " + i))))
+                .isInstanceOf(QuorateException.class);
+        reads.release();
+        reads.add(ByteSlice.utf8("late"));
+        assertThat(memory.heldBytes()).isZero();
+    }
+
     @Test
     void itHoldsExactlyWhatWasReadWithinItsBudgetAndAtLeastThatBeyond() {
         Random random = new Random(1);
         for (int run = 0; run < 300; run++) {
             boolean isTight = run % 2 == 0;
-            ReadSet reads = isTight ? new ReadSet(1_000) : new ReadSet();
+            ReadSet reads = isTight ? new ReadSet(memory, 1_000) : new ReadSet(memory);
             Set<Integer> read = new HashSet<>();
             for (int i = 0; i < 30; i++) {
                 int from = random.nextInt(240);
@@ -46,7 +63,7 @@ class ReadSetTest {
 
     @Test
     void aProtectedKeyDoesNotStandForTheSpanThatBeginsWithIt() {
-        ReadSet reads = new ReadSet();
+        ReadSet reads = new ReadSet(memory);
         KeyRange span = new KeyRange(ByteSlice.of(5), null);
         reads.add(ByteSlice.of(1));
         reads.add(ByteSlice.of(5));

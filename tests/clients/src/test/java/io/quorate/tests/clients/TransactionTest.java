@@ -193,4 +193,25 @@ class TransactionTest {
                                         Map.of("targetServerType", "secondary")));
         assertThat(noSecondary.getMessage()).contains("Could not find a server");
     }
+
+    @Test
+    void serializableRefusesWriteSkew() throws SQLException {
+        try (Connection one = cluster.connect();
+                Connection other = cluster.connect()) {
+            createTable(one, "tx_skew");
+            for (Connection each : List.of(one, other)) {
+                each.setAutoCommit(false);
+                each.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+                assertThat(each.getTransactionIsolation())
+                        .isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
+                assertThat(Rows.query(each, "SELECT count(*) FROM tx_skew")).containsExactly("0");
+            }
+            Rows.execute(one, "INSERT INTO tx_skew VALUES (1, 1)");
+            Rows.execute(other, "INSERT INTO tx_skew VALUES (2, 2)");
+            one.commit();
+            assertThat(catchThrowableOfType(SQLException.class, other::commit).getSQLState())
+                    .isEqualTo("40001");
+            assertThat(Rows.query(other, "SELECT id FROM tx_skew")).containsExactly("1");
+        }
+    }
 }
