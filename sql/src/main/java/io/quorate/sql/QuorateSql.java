@@ -21,6 +21,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.DeadStorages;
@@ -60,6 +61,9 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     public static final String DATABASE = DatabaseDescriptor.FIRST_NAME;
 
     public static final String SUPERUSER = RoleDirectory.SUPERUSER_NAME;
+
+    /// For a session without a client, whatever the defaults of its role and database.
+    private static final Map<String, String> NO_TIMEOUT = Map.of("lock_timeout", "0");
 
     private final Env env;
     private final ClusterMeta meta;
@@ -155,9 +159,15 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         this.meta = meta;
         Functions functions = Functions.builtin();
         SystemCatalog system = new SystemCatalog(env.metrics(), functions);
+        ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
         schemas =
                 new SchemaManager(
-                        env, transactions, oracle, meta, new CatalogStore(system.views()));
+                        env,
+                        transactions,
+                        oracle,
+                        meta,
+                        new CatalogStore(system.views()),
+                        () -> locks.open(freeProcessId(), () -> 0, () -> {}));
         files = new TemporaryFiles(env.disk(), env.metrics());
         env.metrics().gauge("quorate_sql_query_memory_bytes", memory::heldBytes);
         env.metrics().gauge("quorate_sql_client_memory_bytes", limits.heap().clients()::heldBytes);
@@ -192,7 +202,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         files,
                         stages,
                         new ClusterSessions(env, meta::nodes, new OwnSessions()),
-                        new ClusterLocks(env, meta, oracle, transactions.waitGraph()),
+                        locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         regions);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
@@ -277,6 +287,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         schemas.start();
         services.sequences().start();
         services.statistics().start();
+        new JobResumer(schemas, this::resumeIndexJobs).start();
     }
 
     /// Gives the first superuser a password before anybody logs in on this node.
@@ -324,6 +335,17 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                                 Client.LOCAL));
     }
 
+    private void resumeIndexJobs(long database, long table) {
+        try (SqlSession session =
+                newSession(
+                        RoleDirectory.superuser(schemas.catalog().schema(database)),
+                        database,
+                        NO_TIMEOUT,
+                        Client.LOCAL)) {
+            session.resumeIndexJobs(table);
+        }
+    }
+
     /// The numbers of a node wrap around, and a session may outlast that.
     private int freeProcessId() {
         int processId;
@@ -333,7 +355,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return processId;
     }
 
-    private Session newSession(
+    private SqlSession newSession(
             RoleDescriptor user, long database, Map<String, String> settings, Client client) {
         int processId = freeProcessId();
         slots.acquire();

@@ -35,7 +35,7 @@ final class OracleLeader {
 
     /// A node renews a lease on its schema version well within this time, and a schema change waits
     /// for at most this long for a node that vanished.
-    private static final long LEASE_MILLIS = 20_000;
+    private static final long LEASE_MILLIS = 4_000;
 
     private static final int CALLERS_MAX = 100_000;
 

@@ -156,7 +156,7 @@ public final class StatementPrivileges {
                     vacuum.targets().forEach(target -> named.relation(target.table()));
             case UtilityStatement.CheckTables check ->
                     check.tables().forEach(table -> requireOwner(ObjectKind.TABLE, table));
-            case UtilityStatement.Rebuild(String command, QualifiedName name, int _)
+            case UtilityStatement.Rebuild(String command, boolean _, QualifiedName name, int _)
                     when name != null ->
                     requireOwner(
                             switch (command) {

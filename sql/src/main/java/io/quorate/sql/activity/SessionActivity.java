@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param queryMicros when the last statement began
 /// @param changeMicros when `state` was entered
 /// @param query the running statement, or the last one; only its beginning where it is long
+/// @param progress of the index that it builds; null if none
 public record SessionActivity(
         int processId,
         long database,
@@ -22,7 +23,8 @@ public record SessionActivity(
         long queryMicros,
         long changeMicros,
         State state,
-        String query) {
+        String query,
+        @Nullable IndexProgress progress) {
 
     /// As PostgreSQL has them.
     public enum State {

@@ -8,6 +8,7 @@ import io.quorate.common.env.Network.Service;
 import io.quorate.sql.activity.SessionActivity.State;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What nodes ask each other about sessions, as bytes (docs/rpc.md).
 final class SessionWire {
@@ -101,7 +102,32 @@ final class SessionWire {
                             case FAILED -> 4;
                         });
                 out.putString(session.query());
+                write(session.progress(), out);
             }
+        }
+
+        private static void write(@Nullable IndexProgress progress, ByteWriter out) {
+            out.putBoolean(progress != null);
+            if (progress != null) {
+                out.putString(progress.command());
+                out.putVarLong(progress.table());
+                out.putVarLong(progress.index());
+                out.putString(progress.phase());
+                out.putVarLong(progress.rowsTotal());
+                out.putVarLong(progress.rowsDone());
+            }
+        }
+
+        private static @Nullable IndexProgress readProgress(ByteReader in) {
+            return in.getBoolean()
+                    ? new IndexProgress(
+                            in.getString(),
+                            in.getVarLong(),
+                            in.getVarLong(),
+                            in.getString(),
+                            in.getVarLong(),
+                            in.getVarLong())
+                    : null;
         }
 
         @Override
@@ -129,7 +155,8 @@ final class SessionWire {
                                 in.getLong(),
                                 in.getLong(),
                                 state(in.getByte()),
-                                in.getString()));
+                                in.getString(),
+                                readProgress(in)));
             }
             return new Reply(isFound, sessions);
         }

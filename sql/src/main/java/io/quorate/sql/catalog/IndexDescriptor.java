@@ -131,6 +131,16 @@ public record IndexDescriptor(
         return RecordCopy.of(this).set(IndexDescriptor::state).to(newState).build();
     }
 
+    /// Another index with the same entries, which serves no constraint.
+    public IndexDescriptor copyAs(long newOid, String newName) {
+        return RecordCopy.of(withName(newName))
+                .set(IndexDescriptor::oid)
+                .to(newOid)
+                .set(IndexDescriptor::constraint)
+                .to(null)
+                .build();
+    }
+
     /// Serving a constraint of that name, and named after it.
     public IndexDescriptor asConstraint(String newName, boolean isPrimary) {
         return RecordCopy.of(withName(newName))

@@ -239,10 +239,6 @@ public record TableDescriptor(
         return sameVersion().set(TableDescriptor::blockedIn).to(schemaVersion).build();
     }
 
-    public TableDescriptor withWritesBlocked(boolean blocked) {
-        return withBlockedIn(blocked ? 1 : 0);
-    }
-
     /// The same version of the table: nobody who writes to it need care.
     public TableDescriptor withStatistics(@Nullable TableStatistics newStatistics) {
         return sameVersion().set(TableDescriptor::statistics).to(newStatistics).build();

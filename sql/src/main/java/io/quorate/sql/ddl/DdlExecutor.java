@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.backfill.IndexRebuilds;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.region.RegionAdmin;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -94,7 +95,7 @@ public final class DdlExecutor {
         }
         SchemaTransaction changes = session.changes();
         // Nobody may go on deleting what the new table will refer to without looking there.
-        changes.takeOver(Relations.referencedTables(statement, session));
+        changes.blockWrites(Relations.referencedTables(statement, session));
         Schema schema = changes.open();
         String schemaName = schemaFor(statement.name(), statement.persistence(), session);
         String name = statement.name().last();
@@ -171,10 +172,12 @@ public final class DdlExecutor {
         return parted;
     }
 
-    public void createIndex(TableStatement.CreateIndex statement, DdlSession session) {
+    /// @param isOnline whether to add the index empty, as the first step of a concurrent build
+    /// @return the index if that build has to follow
+    public @Nullable Target createIndex(
+            TableStatement.CreateIndex statement, boolean isOnline, DdlSession session) {
         if (Relations.find(statement.table(), session) instanceof TablePart part) {
-            new PartitionIndexes(indexes, session).create(statement, part);
-            return;
+            return new PartitionIndexes(indexes, session).create(statement, part, isOnline);
         }
         TableDescriptor table = table(statement.table(), session);
         if (statement.unique()) {
@@ -186,7 +189,12 @@ public final class DdlExecutor {
             }
             PartitionChanges.checkKey(table, "UNIQUE", columns);
         }
-        indexes.create(statement, table, session);
+        return indexes.create(statement, table, isOnline, session);
+    }
+
+    /// The first step of DROP INDEX CONCURRENTLY; null if nothing is left to do.
+    public @Nullable Target beginIndexDrop(ObjectStatement.Drop statement, DdlSession session) {
+        return new Drops(statement, partitions, session).beginIndexDrop();
     }
 
     public IndexRebuilds rebuilds() {
@@ -467,7 +475,7 @@ public final class DdlExecutor {
         addReferring(targets, statement.cascade(), session);
         targets.values().forEach(target -> session.refusePending(target, "TRUNCATE TABLE"));
         SchemaTransaction changes = session.changes();
-        changes.takeOver(targets.values());
+        changes.takeOverToDiscard(targets.values());
         for (TableDescriptor target : targets.values()) {
             TableDescriptor table = changes.open().table(target.oid());
             if (table != null) {

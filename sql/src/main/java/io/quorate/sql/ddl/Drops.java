@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
@@ -16,6 +17,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.UserTypes;
@@ -39,6 +41,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One DROP statement: finds what it names, then what depends on that, and takes away both or none.
 final class Drops {
@@ -310,7 +313,8 @@ final class Drops {
                 referring.add(part.table());
             }
         }
-        tables.values().stream().filter(changes::canTakeOver).forEach(referring::add);
+        referring.removeIf(table -> tables.containsKey(table.oid()));
+        changes.takeOverToDiscard(tables.values());
         changes.takeOver(referring);
         dependents.drop(changes);
         parts.values().forEach(this::drop);
@@ -402,13 +406,36 @@ final class Drops {
         }
     }
 
-    private boolean dropIndex(QualifiedName name) {
+    /// The first step of DROP INDEX CONCURRENTLY; null if nothing is left to do.
+    @Nullable Target beginIndexDrop() {
+        QualifiedName name = statement.names().getFirst();
+        Target found = droppableIndex(name);
+        TableDescriptor table = found == null ? null : changes.known().table(found.table());
+        if (found == null || table == null || changes.temporary().has(table)) {
+            run();
+            return null;
+        }
+        changes.lockAgainstChanges(table);
+        IndexDescriptor index = found.index();
+        Dependents.ofIndex(table, index, changes.known(), session)
+                .judge("index " + session.shown(table.schema(), index.name()), false);
+        if (index.isBeingBuilt()) {
+            changes.put(table.withoutIndex(index.oid()).compatibleWith(table));
+            return null;
+        }
+        changes.put(
+                table.withIndex(index.withState(IndexDescriptor.State.DROPPING))
+                        .compatibleWith(table));
+        return found;
+    }
+
+    private @Nullable Target droppableIndex(QualifiedName name) {
         Schema schema = changes.known();
         TableDescriptor table =
                 schema.findTableOfIndex(
                         ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (table == null) {
-            return false;
+            return null;
         }
         IndexDescriptor index =
                 table.indexes().stream()
@@ -432,6 +459,17 @@ final class Drops {
                                     + table.name()
                                     + " instead.");
         }
+        return new Target(table.oid(), index);
+    }
+
+    private boolean dropIndex(QualifiedName name) {
+        Target found = droppableIndex(name);
+        if (found == null) {
+            return false;
+        }
+        Schema schema = changes.known();
+        TableDescriptor table = Check.present(schema.table(found.table()), "an index has a table");
+        IndexDescriptor index = found.index();
         Dependents keys = Dependents.ofIndex(table, index, schema, session);
         keys.judge("index " + session.shown(table.schema(), index.name()), statement.cascade());
         List<TableDescriptor> changed = new ArrayList<>(keys.tables());
@@ -440,9 +478,7 @@ final class Drops {
         keys.drop(changes);
         TableDescriptor now = changes.open().table(table.oid());
         if (now != null) {
-            List<IndexDescriptor> rest = new ArrayList<>(now.secondary());
-            rest.removeIf(each -> each.oid() == index.oid());
-            changes.put(now.withSecondary(rest).withoutUnusedColumns());
+            changes.put(now.withoutIndex(index.oid()));
         }
         return true;
     }

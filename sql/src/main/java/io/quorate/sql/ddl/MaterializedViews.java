@@ -9,13 +9,12 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.ObjectStatement.RefreshMaterializedView;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.Arrays;
+import java.util.List;
 
 /// REFRESH MATERIALIZED VIEW, and the rows of CREATE TABLE … AS. A view is filled under a number that
 /// nobody reads yet, and those who read it see the old answer until the change commits, CONCURRENTLY or
@@ -41,6 +40,7 @@ final class MaterializedViews {
         if (statement.concurrently()) {
             refuseConcurrently(statement, found, query);
         }
+        session.changes().takeOverToDiscard(List.of(found));
         TableDescriptor refreshed =
                 found.withStorage(meta.allocateIds(1))
                         .change()
@@ -52,13 +52,7 @@ final class MaterializedViews {
                 fill(refreshed, rows, session);
             }
         }
-        SchemaTransaction changes = session.changes();
-        if (TableChanges.current(changes, found).version() != found.version()) {
-            throw new QuorateException(
-                    ErrorCode.SERIALIZATION_FAILURE,
-                    "could not refresh \"" + found.name() + "\" because it was changed meanwhile");
-        }
-        changes.put(refreshed);
+        session.changes().put(refreshed);
     }
 
     private static TableDescriptor find(QualifiedName name, DdlSession session) {

@@ -140,6 +140,11 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         }
     }
 
+    /// Whether the session has taken the lock, even if it has lost it since.
+    public boolean holds(LockTag tag, TableLockMode mode) {
+        return holds.containsKey(new Key(tag, mode));
+    }
+
     /// Undoes one lock of [Scope#SESSION]; false if there is none.
     public boolean unlock(LockTag tag, TableLockMode mode) {
         Hold hold = holds.get(new Key(tag, mode));

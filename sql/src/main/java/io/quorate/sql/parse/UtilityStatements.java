@@ -230,13 +230,19 @@ final class UtilityStatements {
 
     Statement reindex() {
         int position = tokens.next().position();
-        if (tokens.at("(")) {
-            grammar.options.list();
-        }
+        List<Option> options = tokens.at("(") ? grammar.options.list() : List.of();
         String kind = tokens.expectAny("index", "table", "schema", "system", "database");
-        tokens.accept("concurrently");
+        boolean concurrently =
+                tokens.accept("concurrently")
+                        || options.stream().anyMatch(UtilityStatements::isConcurrently);
         QualifiedName name = grammar.names.qualified();
-        return new UtilityStatement.Rebuild("reindex " + kind, name, position);
+        return new UtilityStatement.Rebuild("reindex " + kind, concurrently, name, position);
+    }
+
+    private static boolean isConcurrently(Option option) {
+        return option.name().equals("concurrently")
+                && !(option.value() instanceof Option.Value.Text(String text)
+                        && List.of("false", "off", "0").contains(text));
     }
 
     Statement cluster() {
@@ -250,7 +256,7 @@ final class UtilityStatements {
         if (name != null && tokens.accept("using")) {
             tokens.name();
         }
-        return new UtilityStatement.Rebuild("cluster", name, position);
+        return new UtilityStatement.Rebuild("cluster", false, name, position);
     }
 
     Statement checkpoint() {

@@ -1,6 +1,7 @@
 package io.quorate.sql.session;
 
 import io.quorate.common.env.Clock;
+import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.activity.SessionActivity.State;
 import io.quorate.sql.api.Client;
@@ -20,6 +21,7 @@ final class Activity {
     private final Client client;
     private final long startNanos;
     private volatile Moment moment;
+    private volatile @Nullable IndexProgress progress;
 
     /// Of the clock's nanoseconds; what is null has not been.
     private record Moment(
@@ -79,6 +81,10 @@ final class Activity {
                         application);
     }
 
+    void show(@Nullable IndexProgress newProgress) {
+        progress = newProgress;
+    }
+
     Client client() {
         return client;
     }
@@ -101,7 +107,8 @@ final class Activity {
                 micros(now.queryNanos(), nowNanos, nowMicros),
                 micros(now.sinceNanos(), nowNanos, nowMicros),
                 now.state(),
-                PasswordText.redacted(now.query()));
+                PasswordText.redacted(now.query()),
+                progress);
     }
 
     private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {

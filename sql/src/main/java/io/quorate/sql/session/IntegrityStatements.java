@@ -6,12 +6,14 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.integrity.TableCheck;
@@ -106,39 +108,63 @@ final class IntegrityStatements {
         return domain != null && !domain.checks().stream().allMatch(CheckDescriptor::validated);
     }
 
-    /// Returns the command tag. CLUSTER is refused: rows are always in primary key order.
+    /// Returns the command tag.
     String rebuild(UtilityStatement.Rebuild statement) {
+        statements.begin();
+        session.authorize(statement, transactions.schema(), session.searchPath());
+        List<TableDescriptor> tables = tablesOf(statement);
+        String index = indexNamedIn(statement);
+        if (index != null) {
+            services.ddl().rebuilds().rebuildIndex(tables.getFirst(), index, statements);
+        } else {
+            services.ddl().rebuilds().rebuildTables(tables, statements);
+        }
+        return "REINDEX";
+    }
+
+    /// The indexes that a REINDEX is about.
+    List<Target> indexesOf(UtilityStatement.Rebuild statement) {
+        String name = indexNamedIn(statement);
+        List<Target> targets = new ArrayList<>();
+        for (TableDescriptor table : tablesOf(statement)) {
+            for (IndexDescriptor index : table.indexes()) {
+                if (name == null ? !index.primary() : index.name().equals(name)) {
+                    targets.add(new Target(table.oid(), index));
+                }
+            }
+        }
+        return targets;
+    }
+
+    private static @Nullable String indexNamedIn(UtilityStatement.Rebuild statement) {
+        QualifiedName name = statement.name();
+        return name != null && statement.command().equals("reindex index") ? name.last() : null;
+    }
+
+    /// CLUSTER is refused: rows are always in primary key order. System catalogs have no indexes.
+    private List<TableDescriptor> tablesOf(UtilityStatement.Rebuild statement) {
         QualifiedName name = statement.name();
         if (name == null || statement.command().equals("cluster")) {
             throw Utilities.unsupported(statement.command(), statement.position());
         }
         Schema schema = transactions.schema();
-        switch (statement.command()) {
-            case "reindex index" -> {
-                TableDescriptor table = statements.requireIndex(name, schema);
-                statements.begin(Schema.isTemporary(table.schema()));
-                services.ddl().rebuilds().rebuildIndex(table, name.last(), statements);
-            }
-            case "reindex table" -> {
-                // System catalogs are computed and have no indexes.
-                if (!(statements.requireRelation(name, schema) instanceof SystemView)) {
-                    rebuild(List.of(table(name, schema)));
-                }
-            }
-            case "reindex schema" -> rebuild(tablesIn(name.last(), schema));
+        return switch (statement.command()) {
+            case "reindex index" -> List.of(statements.requireIndex(name, schema));
+            case "reindex table" ->
+                    statements.requireRelation(name, schema) instanceof SystemView
+                            ? List.of()
+                            : List.of(table(name, schema));
+            case "reindex schema" -> tablesIn(name.last(), schema);
             case "reindex database" -> {
                 requireCurrentDatabase(name);
-                rebuild(List.copyOf(schema.tables()));
+                yield List.copyOf(schema.tables());
             }
-            case "reindex system" -> requireCurrentDatabase(name);
+            case "reindex system" -> {
+                requireCurrentDatabase(name);
+                yield List.of();
+            }
             default -> throw Check.unreachable("the parser knows no " + statement.command());
-        }
-        return "REINDEX";
-    }
-
-    private void rebuild(List<TableDescriptor> tables) {
-        statements.begin(tables.stream().allMatch(table -> Schema.isTemporary(table.schema())));
-        services.ddl().rebuilds().rebuildTables(tables, statements);
+        };
     }
 
     private static List<TableDescriptor> tablesIn(String written, Schema schema) {

@@ -7,15 +7,16 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaPin;
-import io.quorate.sql.ddl.lease.SchemaWaiter;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.plan.PhysicalPlan;
-import io.quorate.sql.session.setting.Settings;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// answers false it starts over. Neither asks another node while the schema is leased and the
 /// statement's tables are not being changed.
 ///
-/// A transaction that changes the schema only checks its earlier writes: it excludes all other changes.
+/// Tables that the transaction itself has changed need no check: it holds their locks, and its commit
+/// notices if it lost one.
 final class SchemaGuard {
     private final TransactionState transactions;
     private final SchemaManager schemas;
-    private final Settings settings;
     private @Nullable SchemaPin pin;
 
     /// The schema of a REPEATABLE READ transaction; provisional until it is confirmed.
@@ -36,10 +37,9 @@ final class SchemaGuard {
 
     private boolean isConfirmed;
 
-    SchemaGuard(TransactionState transactions, SchemaManager schemas, Settings settings) {
+    SchemaGuard(TransactionState transactions, SchemaManager schemas) {
         this.transactions = transactions;
         this.schemas = schemas;
-        this.settings = settings;
     }
 
     /// The committed schema to bind statements against.
@@ -63,24 +63,13 @@ final class SchemaGuard {
         return pin;
     }
 
-    /// True if the plan may write its tables now; otherwise waits for the change that blocks one.
+    /// True if the plan may write its tables now. The caller holds its table locks, so a block that is
+    /// still there belongs to a change that has ended, and is lifted.
     boolean awaitWritable(PhysicalPlan plan) {
-        if (transactions.changesSchema()) {
-            return true;
-        }
-        for (TableDescriptor planned : plan.changedTables()) {
+        for (TableDescriptor planned : lockedBy(plan)) {
             TableDescriptor table = schemas.catalog().table(planned.oid());
-            // A change that is waiting for our pin cannot have started.
-            if (table != null
-                    && table.writesBlocked()
-                    && (pin == null || !pin.allowsWrites(table))) {
-                // The change may go on to wait for our pin.
-                release();
-                schemas.unblockWrites(
-                        Set.of(table.oid()),
-                        new SchemaWaiter(
-                                transactions.current(),
-                                settings.forStatements().lockTimeoutMillis()));
+            if (table != null && table.writesBlocked() && !transactions.hasChanged(table)) {
+                transactions.publisher().unblock(Map.of(table.oid(), table.blockedIn()));
                 return false;
             }
         }
@@ -89,9 +78,25 @@ final class SchemaGuard {
 
     /// Whether the plan is valid at the statement's snapshot. If so, the tables it writes are pinned.
     boolean admit(Schema bound, PhysicalPlan plan, Transaction transaction) {
-        List<TableDescriptor> changed = plan.changedTables();
+        List<TableDescriptor> changed = lockedBy(plan);
         changed.forEach(transactions.temporary()::wrote);
         return admit(bound, plan.access().scanned(), changed, transaction);
+    }
+
+    /// The tables that a statement writes or checks foreign keys in. Its plan also names those that only
+    /// another kind of statement could reach, and it has no lock on these.
+    private List<TableDescriptor> lockedBy(PhysicalPlan plan) {
+        List<TableDescriptor> reached = plan.changedTables();
+        if (reached.size() <= 1) {
+            return reached;
+        }
+        SessionLocks locks = transactions.locks();
+        return reached.stream()
+                .filter(table ->
+                        locks.holds(LockTag.relation(table.oid()), TableLockMode.ROW_EXCLUSIVE)
+                                || locks.holds(
+                                        LockTag.relation(table.oid()), TableLockMode.ROW_SHARE))
+                .toList();
     }
 
     boolean admit(
@@ -100,8 +105,7 @@ final class SchemaGuard {
             List<TableDescriptor> changed,
             Transaction transaction) {
         if (transactions.changesSchema()) {
-            transactions.changes().requireWritesValid();
-            return true;
+            transactions.changes().requireValid();
         }
         List<TableDescriptor> read = shared(bound, scanned);
         List<TableDescriptor> written = shared(bound, changed);
@@ -113,11 +117,16 @@ final class SchemaGuard {
                         ? confirm(fixed, transaction)
                         : atSnapshot(read, written, transaction);
         if (pin != null) {
-            pin.requireUnchangedIn(valid);
+            pin.requireValidIn(valid, _ -> false);
         }
-        return areIn(valid, read)
-                && areIn(valid, written)
-                && (written.isEmpty() || pinAll(written));
+        if (areIn(valid, read) && areIn(valid, written)) {
+            return written.isEmpty() || pinAll(written);
+        }
+        if (fixed != null && transactions.changesSchema()) {
+            // It binds against the newest catalog, which will not come closer to its snapshot.
+            throw SchemaPin.schemaChanged();
+        }
+        return false;
     }
 
     private Catalog confirm(Catalog provisional, Transaction transaction) {
@@ -134,7 +143,8 @@ final class SchemaGuard {
         return valid;
     }
 
-    /// A leased schema is at most one version behind, and that version changes only blocked tables.
+    /// A leased schema is at most one version behind, and that version changes only blocked tables, or
+    /// leaves the readers and writers of the older one valid.
     private Catalog atSnapshot(
             List<TableDescriptor> read, List<TableDescriptor> written, Transaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
@@ -153,21 +163,31 @@ final class SchemaGuard {
     }
 
     private boolean pinAll(List<TableDescriptor> written) {
-        if (fixed != null && !areIn(schemas.catalog(), written)) {
-            throw SchemaPin.schemaChanged();
+        Catalog now = schemas.catalog();
+        for (TableDescriptor table : written) {
+            TableDescriptor newest = now.table(table.oid());
+            boolean isAccepted = newest != null && newest.acceptsWritesOf(table.version());
+            if (!isAccepted && fixed != null) {
+                throw SchemaPin.schemaChanged();
+            }
+            if (newest == null || !isAccepted || newest.writesBlocked()) {
+                return false;
+            }
         }
-        SchemaPin held = pin != null ? pin : new SchemaPin(schemas.catalog());
+        SchemaPin held = pin != null ? pin : new SchemaPin();
         pin = held;
-        return schemas.leases().pin(held, written);
+        written.forEach(held::add);
+        return true;
     }
 
-    /// The stored tables behind a plan's descriptors, which may be derived, without temporary ones.
+    /// The stored tables behind a plan's descriptors, which may be derived, without those that are
+    /// temporary or changed by the transaction.
     private List<TableDescriptor> shared(Schema bound, List<TableDescriptor> tables) {
         List<TableDescriptor> shared = new ArrayList<>(tables.size());
         for (TableDescriptor planned : tables) {
             TableDescriptor table =
                     Check.present(bound.table(planned.oid()), "a plan's table is in its schema");
-            if (!transactions.temporary().has(table)) {
+            if (!transactions.temporary().has(table) && !transactions.hasChanged(table)) {
                 shared.add(table);
             }
         }
@@ -188,7 +208,7 @@ final class SchemaGuard {
     void commit(Transaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
         if (held == null || transactions.changesSchema()) {
-            // A schema change has validated its earlier writes under the schema lock.
+            // A schema change has validated its writes against the version that it replaces.
             transaction.commit(limit);
             return;
         }
@@ -196,7 +216,7 @@ final class SchemaGuard {
             transaction.commit(() -> Timestamp.min(limit.get(), schemas.maxCommit(held)));
         } catch (QuorateException error) {
             if (error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN) {
-                schemas.leases().unpinAtExpiry(held);
+                // The commit may still arrive, so it keeps its lease.
                 pin = null;
             }
             throw error;
@@ -205,15 +225,11 @@ final class SchemaGuard {
 
     /// The transaction is over.
     void end() {
-        release();
+        if (pin != null) {
+            schemas.leases().endCommit(pin);
+        }
         pin = null;
         fixed = null;
         isConfirmed = false;
-    }
-
-    private void release() {
-        if (pin != null) {
-            schemas.leases().unpin(pin);
-        }
     }
 }

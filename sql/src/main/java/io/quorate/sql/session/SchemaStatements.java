@@ -8,6 +8,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Acls;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.Securable;
+import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.api.Session.Notice;
@@ -29,9 +30,10 @@ import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DefinitionUpgrade;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.online.JobSession;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.SequenceChanges;
@@ -47,7 +49,6 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
-import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.RoleStatement;
@@ -73,7 +74,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The statements that change the schema, as this session runs them. Outside a transaction block each
 /// commits at once.
-final class SchemaStatements implements DdlSession {
+final class SchemaStatements implements JobSession {
     private final SqlSession session;
     private final Services services;
     private final TransactionState transactions;
@@ -112,15 +113,7 @@ final class SchemaStatements implements DdlSession {
     }
 
     private String carryOut(TableStatement statement) {
-        begin(
-                switch (statement) {
-                    case TableStatement.CreateTable create ->
-                            isTemporary(create.persistence(), create.name());
-                    case TableStatement.CreateTableAs create ->
-                            isTemporary(create.persistence(), create.name());
-                    case TableStatement.CreateIndex create -> isTemporary(create.table());
-                    case TableStatement.AlterTable alter -> isTemporary(alter.name());
-                });
+        begin();
         DdlExecutor ddl = services.ddl();
         return switch (statement) {
             case TableStatement.CreateTable create -> {
@@ -128,7 +121,7 @@ final class SchemaStatements implements DdlSession {
                 yield "CREATE TABLE";
             }
             case TableStatement.CreateIndex create -> {
-                ddl.createIndex(create, this);
+                ddl.createIndex(create, false, this);
                 yield "CREATE INDEX";
             }
             case TableStatement.AlterTable alter -> {
@@ -141,7 +134,7 @@ final class SchemaStatements implements DdlSession {
     }
 
     String run(RoleStatement statement) {
-        begin(false);
+        begin();
         session.authorize(statement, changes().known(), searchPath());
         if (statement instanceof RoleStatement.AlterSetting alter && alter.role() != null) {
             SettingStatements settings =
@@ -175,33 +168,40 @@ final class SchemaStatements implements DdlSession {
         return tag;
     }
 
-    /// @param isLocal whether the statement is about temporary objects only
-    void begin(boolean isLocal) {
-        changes().workLocally(isLocal);
+    /// Begins a statement, or one inside another.
+    void begin() {
         session.calls().beginStatement(transactions.schema());
     }
 
-    private static boolean isTemporary(Persistence persistence, QualifiedName name) {
-        return persistence == Persistence.TEMPORARY
-                || name.qualifier().equals(List.of(Schema.TEMPORARY));
+    /// Runs a DDL statement in the session's transaction. One that restarts sends its notices again.
+    <T> T changeSchema(Supplier<T> statement) {
+        return transactions.changeSchema(statement, session::takeNotices);
     }
 
-    /// Whether the relation, sequence or index of that name is a temporary one.
-    private boolean isTemporary(QualifiedName name) {
-        Schema schema = transactions.schema();
-        String temporary = schema.temporaryNamespace();
-        if (temporary == null) {
-            return false;
+    @Override
+    public <T> T commitStep(Supplier<T> step) {
+        try {
+            T result =
+                    changeSchema(() -> {
+                        begin();
+                        return step.get();
+                    });
+            transactions.commit();
+            return result;
+        } catch (RuntimeException failure) {
+            transactions.rollback();
+            throw failure;
         }
-        List<String> path = searchPath();
-        String written = name.qualifier().isEmpty() ? null : name.qualifier().getLast();
-        Relation relation = schema.find(written, name.last(), path);
-        TableDescriptor indexed = schema.findTableOfIndex(written, name.last(), path);
-        SequenceDescriptor sequence = schema.findSequence(written, name.last(), path);
-        return relation != null
-                ? relation.schema().equals(temporary)
-                : (indexed != null && indexed.schema().equals(temporary))
-                        || (sequence != null && sequence.schema().equals(temporary));
+    }
+
+    @Override
+    public SchemaPublisher publisher() {
+        return transactions.publisher();
+    }
+
+    @Override
+    public void progress(@Nullable IndexProgress progress) {
+        session.showProgress(progress);
     }
 
     /// The new table; null where IF NOT EXISTS found one.
@@ -212,20 +212,7 @@ final class SchemaStatements implements DdlSession {
     }
 
     private String carryOut(ObjectStatement statement) {
-        begin(
-                switch (statement) {
-                    case ObjectStatement.CreateView create ->
-                            isTemporary(create.persistence(), create.name());
-                    case ObjectStatement.CreateSequence create ->
-                            isTemporary(create.persistence(), create.name());
-                    case ObjectStatement.Drop drop ->
-                            drop.names().stream().allMatch(this::isTemporary);
-                    case ObjectStatement.Truncate truncate ->
-                            truncate.tables().stream().allMatch(each -> isTemporary(each.name()));
-                    case ObjectStatement.CommentOn comment -> isTemporary(comment.name());
-                    case ObjectStatement.AlterSequence alter -> isTemporary(alter.name());
-                    default -> false;
-                });
+        begin();
         DdlExecutor ddl = services.ddl();
         return switch (statement) {
             case ObjectStatement.Drop drop -> {
@@ -448,7 +435,7 @@ final class SchemaStatements implements DdlSession {
     }
 
     private @Nullable Object @Nullable [] firstRow(CompiledPlan plan, Schema schema) {
-        try (Execution execution = plan.start(context(schema))) {
+        try (Execution execution = start(plan, schema)) {
             return execution.next();
         }
     }
@@ -457,7 +444,7 @@ final class SchemaStatements implements DdlSession {
     public void change(String sql) {
         Schema schema = transactions.schema();
         CompiledPlan plan = session.planUnchecked(Parser.parseStatement(sql), schema, List.of());
-        try (Execution execution = plan.start(context(schema))) {
+        try (Execution execution = start(plan, schema)) {
             while (execution.next() != null) {
                 Cancellation.check();
             }
@@ -480,10 +467,17 @@ final class SchemaStatements implements DdlSession {
     }
 
     private Execution start(Binder.Bound bound, Schema schema) {
-        return session.authorize(
-                        new CompiledPlan(
-                                services.planner().plan(bound.statement()), bound.privileges()))
-                .start(context(schema));
+        CompiledPlan plan =
+                new CompiledPlan(services.planner().plan(bound.statement()), bound.privileges());
+        return start(session.authorize(plan), schema);
+    }
+
+    /// Starts a plan inside a DDL statement, on a snapshot at which it is valid.
+    private Execution start(CompiledPlan plan, Schema schema) {
+        changes().blockWrites(plan.physical().changedTables());
+        ExecutionContext context = context(schema);
+        changes().admitReads(plan.physical().access().scanned());
+        return plan.start(context);
     }
 
     @Override
@@ -564,7 +558,7 @@ final class SchemaStatements implements DdlSession {
 
     /// Returns the command tag.
     String upgradeCatalog() {
-        begin(false);
+        begin();
         new DefinitionUpgrade(services.schemas(), this).run();
         return "ADMIN UPGRADE CATALOG";
     }
@@ -662,16 +656,17 @@ final class SchemaStatements implements DdlSession {
                             + "\" --- only table or database owner can analyze it");
             return;
         }
-        boolean isOwn = Schema.isTemporary(table.schema());
-        if (isOwn || transactions.changesSchema()) {
-            begin(isOwn);
-            services.statistics().analyzeWithin(table, columnIds, changes());
+        if (Schema.isTemporary(table.schema()) || transactions.hasChanged(table)) {
+            changeSchema(() -> {
+                services.statistics().analyzeWithin(table, columnIds, changes());
+                return table;
+            });
         } else {
             Transaction reader =
                     transactions.hasSnapshot()
                             ? transactions.forStatement(transactions.schema())
                             : null;
-            services.statistics().analyze(table, columnIds, reader);
+            services.statistics().analyze(table, columnIds, reader, publisher());
         }
     }
 

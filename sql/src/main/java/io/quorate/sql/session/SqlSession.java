@@ -12,6 +12,7 @@ import io.quorate.sql.access.ErrorDetails;
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.StatementPrivileges;
+import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.api.Client;
@@ -182,6 +183,19 @@ public final class SqlSession implements Session {
                 RoleDirectory.find(services.schemas().catalog().schema(database), login.oid());
         return activity.told(
                 processId, database, (now == null ? login : now).name(), calls.clockMicros());
+    }
+
+    void showProgress(@Nullable IndexProgress progress) {
+        activity.show(progress);
+    }
+
+    /// Continues the index jobs that a dead node left on a table. For a session without a client.
+    public void resumeIndexJobs(long table) {
+        activity.begins("resuming index changes on relation " + table, applicationName());
+        attend(() -> {
+            utilities.resumeIndexJobs(table);
+            return table;
+        });
     }
 
     /// Ends its client's connection. From any thread.

@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.RowTarget;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.DeferredChecker;
@@ -54,6 +55,8 @@ final class TransactionState {
     private final Reservation savepointMemory;
     private final TemporaryObjects temporary;
     private final SchemaGuard guard;
+    private final SchemaPublisher publisher;
+    private final Reservation changeMemory;
     private final SessionChannels channels;
     private final SessionLocks locks;
     private boolean explicit;
@@ -77,6 +80,7 @@ final class TransactionState {
             int mark,
             DeferredChecks.Mark deferred,
             TemporaryObjects.State temporary,
+            SchemaTransaction.Mark schema,
             Settings.Mark settings,
             int channels,
             int locks,
@@ -103,7 +107,11 @@ final class TransactionState {
         this.manager = manager;
         this.schemas = schemas;
         this.settings = settings;
-        this.guard = new SchemaGuard(this, schemas, settings);
+        this.guard = new SchemaGuard(this, schemas);
+        publisher =
+                new SchemaPublisher(
+                        schemas, locks, () -> settings.forStatements().lockTimeoutMillis());
+        changeMemory = memory.state().open("a schema change");
     }
 
     TransactionStatus status() {
@@ -267,11 +275,39 @@ final class TransactionState {
         if (own == null) {
             own =
                     new SchemaTransaction(
-                            schemas, forStatement(schema()), isolation(), temporary, guard::pin);
+                            schemas,
+                            publisher,
+                            forStatement(schema()),
+                            isolation(),
+                            temporary,
+                            guard::pin,
+                            changeMemory);
             changes = own;
         }
-        own.limitWaits(settings.forStatements().lockTimeoutMillis());
         return own;
+    }
+
+    /// Runs a DDL statement in this transaction.
+    ///
+    /// @param beforeRestart takes back what the statement did outside the transaction
+    <T> T changeSchema(Supplier<T> statement, Runnable beforeRestart) {
+        DeferredChecks.Mark pending = deferred.mark();
+        return changes()
+                .runStatement(
+                        statement,
+                        () -> {
+                            deferred.rollbackTo(pending);
+                            beforeRestart.run();
+                        });
+    }
+
+    /// Whether this transaction has created or changed a shared table.
+    boolean hasChanged(TableDescriptor table) {
+        return changes != null && changes.hasChanged(table);
+    }
+
+    SchemaPublisher publisher() {
+        return publisher;
     }
 
     /// Where to write the rows of a load.
@@ -342,6 +378,7 @@ final class TransactionState {
                         open.savepoint(),
                         deferred.mark(),
                         temporary.mark(),
+                        changes == null ? SchemaTransaction.Mark.NONE : changes.mark(),
                         changed,
                         channels.mark(),
                         locks.mark(),
@@ -366,7 +403,7 @@ final class TransactionState {
         channels.rollbackTo(savepoint.channels());
         SchemaTransaction own = changes;
         if (own != null) {
-            own.restore();
+            own.rollbackTo(savepoint.schema());
         }
         failed = false;
         cursors.rollbackTo(index);
@@ -486,6 +523,10 @@ final class TransactionState {
         } else if (transaction != null) {
             // Others need not wait for the ROLLBACK TO that has to follow.
             transaction.rollbackTo(savepoints.getLast().mark());
+        }
+        if (changes != null && !savepoints.isEmpty()) {
+            // They cannot outlive their locks.
+            changes.rollbackTo(savepoints.getLast().schema());
         }
         locks.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().locks());
     }

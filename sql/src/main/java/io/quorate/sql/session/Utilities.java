@@ -38,6 +38,7 @@ final class Utilities {
     private final RegionClient regions;
     private final SchemaStatements schemaStatements;
     private final IntegrityStatements integrity;
+    private final ConcurrentStatements concurrent;
     private final NodeStatements nodes;
     private final CopyStatements copies;
     private final Explanations explanations;
@@ -57,6 +58,9 @@ final class Utilities {
         regions = services.regions();
         schemaStatements = new SchemaStatements(session, services, transactions);
         integrity = new IntegrityStatements(session, services, transactions, schemaStatements);
+        concurrent =
+                new ConcurrentStatements(
+                        session, services, transactions, schemaStatements, integrity);
         nodes = new NodeStatements(services.meta(), transactions);
         copies = new CopyStatements(session, services, transactions);
         prepared = new PrepareStatements(session, schemaStatements);
@@ -83,14 +87,14 @@ final class Utilities {
                 || (statement instanceof SessionStatement.ShowRegions show && show.table() != null);
     }
 
-    /// A statement that restarts sends its notices again.
     private UtilityResult changeSchema(Supplier<String> statement) {
         return done(
-                transactions
-                        .changes()
-                        .runStatement(
-                                () -> schemaStatements.keepingRowTypes(statement),
-                                session::takeNotices));
+                schemaStatements.changeSchema(() -> schemaStatements.keepingRowTypes(statement)));
+    }
+
+    /// Continues the index jobs that a dead node left on a table.
+    void resumeIndexJobs(long table) {
+        concurrent.resume(table);
     }
 
     /// The columns a statement returns; null for none.
@@ -136,6 +140,10 @@ final class Utilities {
             session.refreshSchema();
         }
         session.authorize(statement, transactions.schema(), session.searchPath());
+        String tag = concurrent.runIfConcurrent(statement);
+        if (tag != null) {
+            return done(tag);
+        }
         return switch (statement) {
             case TransactionStatement transaction -> done(transaction(transaction));
             case SessionStatement.Set set -> done(settings.set(set));
@@ -177,7 +185,8 @@ final class Utilities {
             case UtilityStatement.CloseCursor close -> done(cursors.close(close));
             case UtilityStatement.Rebuild rebuild -> changeSchema(() -> integrity.rebuild(rebuild));
             case UtilityStatement.CheckTables check -> done(integrity.check(check));
-            case UtilityStatement.UpgradeCatalog _ -> done(schemaStatements.upgradeCatalog());
+            case UtilityStatement.UpgradeCatalog _ ->
+                    changeSchema(schemaStatements::upgradeCatalog);
             case UtilityStatement.Do code -> throw unsupported("DO", code.position());
             case UtilityStatement.Call call -> throw unsupported("CALL", call.position());
             case Statement.Unsupported other ->

@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.WaitPolicy;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,14 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Descriptors in the key space, under `m`: the schema's version, then one key per database, namespace, type, table,
 /// sequence, view, comment and role, and per object with rights of its own. Every change of the schema writes
-/// the version too, and which keys it changed. Whoever changes it keeps another key locked, the turn, which
-/// makes changes one after the other.
+/// the version too, and which keys it changed.
 public final class CatalogStore {
     static final ByteSlice VERSION_KEY = ByteSlice.utf8("mv");
-    private static final ByteSlice TAKEN = ByteSlice.utf8("1");
-    private static final ByteSlice TURN_KEY = ByteSlice.utf8("ml");
 
-    /// What is read as the schema: everything but the changes, the turn, and the counters of sequences
+    /// What is read as the schema: everything but the changes, index builds (`mj`), and the counters of sequences
     /// (`mq`), which are locked all the time.
     private static final List<KeyRange> DESCRIPTORS =
             List.of(
@@ -39,17 +35,11 @@ public final class CatalogStore {
         this.systemViews = systemViews;
     }
 
-    /// Waits until nobody else changes the schema, and keeps others from it until the transaction ends.
-    public void takeTurn(Transaction transaction, WaitPolicy wait) {
-        transaction.lock(List.of(TURN_KEY), wait);
-        // Whoever locks a key reads its newest value, past all locks since: a value keeps that
-        // short.
-        transaction.put(TURN_KEY, TAKEN);
-    }
-
-    /// For the changes of one transaction.
-    public CatalogWriter writer(Transaction transaction) {
-        return new CatalogWriter(transaction);
+    /// A catalog with uncommitted rows on top, under the same version.
+    public Catalog apply(CatalogEdits edits, Catalog base) {
+        StoredCatalog objects = new StoredCatalog(base);
+        edits.rows().forEach(row -> objects.take(row.key(), row.value()));
+        return objects.catalog(base.version(), systemViews);
     }
 
     /// The version of the schema in the transaction's snapshot, which [#load] would read.
@@ -120,7 +110,7 @@ public final class CatalogStore {
                 new KeyRange(CatalogRow.CHANGES.key(from + 1), CatalogRow.CHANGES.key(until + 1));
         try (Transaction.RowCursor cursor = transaction.scan(notes, false, 0)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
-                changed.addAll(CatalogWriter.readKeys(row.value()));
+                changed.addAll(CatalogEdits.readKeys(row.value()));
                 seen++;
             }
         }

@@ -1,9 +1,6 @@
 package io.quorate.sql.catalog.store;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.codec.ByteReader;
-import io.quorate.common.codec.ByteWriter;
-import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
@@ -24,78 +21,20 @@ import io.quorate.sql.catalog.codec.TypeCodec;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Writes what a transaction changes in the catalog, and remembers the keys: [#finish] notes them with the
-/// new version, so that other nodes read those alone.
+/// Turns the descriptors of one scope of the [Catalog] into [CatalogEdits].
 public final class CatalogWriter {
-    /// Who missed more versions than that reads all of the catalog.
-    private static final int VERSIONS_NOTED = 1_000;
-
-    private static final int FORM = 1;
-
-    private final Transaction transaction;
-    private final Set<ByteSlice> changed;
+    private final CatalogEdits edits;
     private final long scope;
 
-    CatalogWriter(Transaction transaction) {
-        this(transaction, new TreeSet<>(), Catalog.SHARED);
-    }
-
-    private CatalogWriter(Transaction transaction, Set<ByteSlice> changed, long scope) {
-        this.transaction = transaction;
-        this.changed = changed;
+    CatalogWriter(CatalogEdits edits, long scope) {
+        this.edits = edits;
         this.scope = scope;
     }
 
-    /// Writes the objects of a scope of the [Catalog], as part of the same change.
-    public CatalogWriter in(long otherScope) {
-        return new CatalogWriter(transaction, changed, otherScope);
-    }
-
-    /// Gives the schema as changed so far that version.
-    public void finish(long version) {
-        ByteWriter out = new ByteWriter(8);
-        out.putLong(version);
-        transaction.put(CatalogStore.VERSION_KEY, out.toSlice());
-        transaction.put(CatalogRow.CHANGES.key(version), writeKeys());
-        if (version > VERSIONS_NOTED) {
-            transaction.delete(CatalogRow.CHANGES.key(version - VERSIONS_NOTED));
-        }
-    }
-
-    private ByteSlice writeKeys() {
-        ByteWriter out = new ByteWriter();
-        out.putByte(FORM);
-        out.putVarInt(changed.size());
-        changed.forEach(out::putBytes);
-        return out.toSlice();
-    }
-
-    static List<ByteSlice> readKeys(ByteSlice value) {
-        ByteReader in = new ByteReader(value);
-        int form = in.getByte();
-        if (form != FORM) {
-            throw new CorruptBytes("changes of the catalog in the unknown form " + form);
-        }
-        List<ByteSlice> keys = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            keys.add(in.getBytes());
-        }
-        in.expectEnd();
-        return keys;
-    }
-
     private void write(ByteSlice row, @Nullable ByteSlice value) {
-        ByteSlice key = CatalogRow.inScope(scope, row);
-        changed.add(key);
-        if (value == null) {
-            transaction.delete(key);
-        } else {
-            transaction.put(key, value);
-        }
+        edits.add(CatalogRow.inScope(scope, row), value);
     }
 
     public void put(DatabaseDescriptor database) {
@@ -103,13 +42,15 @@ public final class CatalogWriter {
     }
 
     /// Removes a database with every row in its scope.
-    public void remove(DatabaseDescriptor database) {
+    ///
+    /// @param reader sees the committed rows
+    public void remove(DatabaseDescriptor database, Transaction reader) {
         long oid = database.oid();
         boolean isInitial = DatabaseDescriptor.INITIAL.stream().anyMatch(each -> each.oid() == oid);
         write(CatalogRow.DATABASES.key(oid), isInitial ? DatabaseCodec.write(null) : null);
         List<ByteSlice> keys = new ArrayList<>();
         for (KeyRange range : CatalogStore.rangesOf(oid)) {
-            try (Transaction.RowCursor rows = transaction.scan(range, false, 0)) {
+            try (Transaction.RowCursor rows = reader.scan(range, false, 0)) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                     if (!row.key().equals(CatalogStore.VERSION_KEY)
                             && CatalogRow.scopeOf(row.key()) == oid) {
@@ -118,7 +59,7 @@ public final class CatalogWriter {
                 }
             }
         }
-        keys.forEach(key -> in(oid).write(CatalogRow.withoutScope(key), null));
+        keys.forEach(key -> edits.add(key, null));
     }
 
     /// Writes all objects of a new database.

@@ -28,7 +28,7 @@ public final class IndexRebuilds {
         if (indexed.isEmpty()) {
             return;
         }
-        session.changes().takeOver(indexed);
+        session.changes().blockWrites(indexed);
         for (TableDescriptor table : indexed) {
             rebuildSecondary(current(table, session), _ -> true, session);
         }

@@ -74,6 +74,7 @@ final class TemplateCopy {
         }
         // The transaction's snapshot moves only at the end, so all tables are read at one
         // timestamp.
+        changes.admitReads(objects.tables().values());
         RowTarget target = changes.newPieces();
         for (TableDescriptor table : objects.tables().values()) {
             List<ByteSlice> from = Keys.prefixesOf(table);

@@ -5,12 +5,10 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's current schema, its leases on schema versions, and the pins that keep old leases from
-/// being released. No lock is held during a call to another node.
+/// This node's current catalog and its leases on schema versions. An old lease is released at once,
+/// unless a commit is in flight under it that the new version would refuse. No lock is held during a
+/// call to another node.
 public final class SchemaLeases {
     private static final Logger log = LoggerFactory.getLogger(SchemaLeases.class);
 
-    /// How long after a renewal a lease is trusted without a timestamp to compare it with: a quarter of
-    /// its length, since the oracle's time may run ahead of this node's clock.
-    private static final long TRUSTED_NANOS = 5_000_000_000L;
+    /// How long after a renewal a lease is trusted without a timestamp to compare it with: half of its
+    /// length, since a new leader of the oracle may move time ahead by 1.5 s.
+    private static final long TRUSTED_NANOS = 2_000_000_000L;
 
     private static final long RENEW_BEFORE_COMMIT_MILLIS = 1_000;
 
@@ -35,15 +34,14 @@ public final class SchemaLeases {
     private final ClusterMeta meta;
     private final ReentrantLock lock = new ReentrantLock();
     private final TreeMap<Long, Timestamp> leases = new TreeMap<>(); // guarded by lock
-
-    /// Each with the time after which it is dropped.
-    private final Map<SchemaPin, Timestamp> pins = new LinkedHashMap<>(); // guarded by lock
-
-    private long releasedBelow; // guarded by lock
+    private final Map<SchemaPin, Commit> commits = new LinkedHashMap<>(); // guarded by lock
     private volatile @Nullable Catalog current;
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
     private record Renewal(long version, Timestamp until, long askedNanos) {}
+
+    /// A commit that may still happen at or before `limit`, under the lease on `version`.
+    private record Commit(long version, Timestamp limit) {}
 
     public SchemaLeases(Env env, TimestampOracle oracle, ClusterMeta meta) {
         this.env = env;
@@ -55,7 +53,7 @@ public final class SchemaLeases {
         return current;
     }
 
-    /// Makes a committed schema the current one; false if it is not newer.
+    /// Makes a committed catalog the current one; false if it is not newer.
     public boolean install(Catalog committed) {
         return update(() -> {
             Catalog known = current;
@@ -63,7 +61,7 @@ public final class SchemaLeases {
                 return false;
             }
             current = committed;
-            pins.keySet().forEach(pin -> pin.moveTo(committed));
+            moveCommits();
             return true;
         });
     }
@@ -79,72 +77,69 @@ public final class SchemaLeases {
             if (version >= newest.version()) {
                 newest = new Renewal(version, until, askedNanos);
             }
-            pins.values().removeIf(oracle.lastSeen()::isAfter);
+            commits.values().removeIf(commit -> oracle.lastSeen().isAfter(commit.limit()));
+            moveCommits();
             return true;
         });
     }
 
-    /// Whether the schema is the current one, and leased at every timestamp that this node has drawn.
+    /// Whether the catalog is the current one, and leased at every timestamp that this node has drawn.
     /// No later schema change can have returned to its client then.
-    public boolean isLeased(Catalog schema) {
+    public boolean isLeased(Catalog catalog) {
         Renewal renewal = newest;
-        return renewal.version() == schema.version()
+        return renewal.version() == catalog.version()
                 && !oracle.lastSeen().isAfter(renewal.until())
                 && env.clock().nanos() - renewal.askedNanos() < TRUSTED_NANOS;
     }
 
-    /// Adds tables to a pin and registers it. False, with none added, if one is blocked or has changed.
-    public boolean pin(SchemaPin pin, List<TableDescriptor> tables) {
-        return update(() -> {
-            Catalog now = register(pin);
-            for (TableDescriptor table : tables) {
-                if (!pin.allowsWrites(table)
-                        && !SchemaPin.allowsWrites(now, table.oid(), table.version())) {
-                    return false;
-                }
-            }
-            tables.forEach(pin::wrote);
-            return true;
-        });
-    }
-
-    public void unpin(SchemaPin pin) {
-        update(() -> pins.remove(pin) != null);
-    }
-
-    /// For a commit of unknown outcome, which may still arrive until its lease ends.
-    public void unpinAtExpiry(SchemaPin pin) {
-        update(() -> pins.replace(pin, newest.until()) != null);
-    }
-
     /// The last timestamp at which a transaction with this pin may commit; zero if no lease covers it.
+    /// The lease is kept until [#endCommit] or that timestamp.
     public Timestamp maxCommit(SchemaPin pin) {
         Timestamp until = leaseFor(pin);
-        if (until.millis() < oracle.lastSeen().millis() + RENEW_BEFORE_COMMIT_MILLIS
-                && pin.schema() == current) {
-            renew(pin.schema().version());
+        if (until.millis() < oracle.lastSeen().millis() + RENEW_BEFORE_COMMIT_MILLIS) {
+            renew(loaded().version());
             until = leaseFor(pin);
         }
         return until.isBefore(oracle.lastSeen()) ? Timestamp.ZERO : until;
     }
 
+    /// Not for a commit of unknown outcome, which may still arrive.
+    public void endCommit(SchemaPin pin) {
+        update(() -> commits.remove(pin) != null);
+    }
+
     private Timestamp leaseFor(SchemaPin pin) {
         return update(() -> {
-            // A pin that was released for a wait must hold its lease during the commit.
-            register(pin);
-            return pin.isGoodFor(pin.schema())
-                    ? leases.getOrDefault(pin.schema().version(), Timestamp.ZERO)
-                    : Timestamp.ZERO;
+            Catalog now = loaded();
+            Timestamp until = leases.get(now.version());
+            if (until == null || !pin.mayCommitIn(now)) {
+                return Timestamp.ZERO;
+            }
+            Commit earlier = commits.get(pin);
+            if (earlier != null && earlier.limit().isAfter(until)) {
+                return earlier.limit();
+            }
+            commits.put(pin, new Commit(now.version(), until));
+            return until;
         });
     }
 
-    private Catalog register(SchemaPin pin) {
-        Catalog now = Check.present(current, "a schema is loaded before it is pinned");
-        pins.put(pin, Timestamp.MAX);
-        if (pin.schema() != now) {
-            pin.moveTo(now);
+    private Catalog loaded() {
+        return Check.present(current, "a catalog is loaded before anything is written");
+    }
+
+    /// Puts commits under the current version's lease, where it accepts them and lasts long enough.
+    private void moveCommits() {
+        Catalog now = current;
+        Timestamp until = now == null ? null : leases.get(now.version());
+        if (now != null && until != null) {
+            commits.replaceAll((pin, commit) ->
+                    commit.version() < now.version()
+                                    && !commit.limit().isAfter(until)
+                                    && pin.mayCommitIn(now)
+                            ? new Commit(now.version(), commit.limit())
+                            : commit);
         }
-        return now;
     }
 
     /// Changes the state under the lock, then releases the leases that are no longer needed.
@@ -154,7 +149,7 @@ public final class SchemaLeases {
         lock.lock();
         try {
             result = change.get();
-            release = dropUnpinned() ? releasedBelow : 0;
+            release = dropUnused();
         } finally {
             lock.unlock();
         }
@@ -164,25 +159,21 @@ public final class SchemaLeases {
         return result;
     }
 
-    /// A released version is never used again, even if a renewal that overlapped was granted.
-    private boolean dropUnpinned() {
+    /// Returns the version below which leases were dropped; 0 if none was.
+    private long dropUnused() {
         Catalog now = current;
         if (now == null || leases.isEmpty() || leases.firstKey() >= now.version()) {
-            return false;
+            return 0;
         }
         long oldest = now.version();
-        for (SchemaPin pin : pins.keySet()) {
-            long version = pin.schema().version();
-            if (version >= releasedBelow) {
-                oldest = Math.min(oldest, version);
-            }
+        for (Commit commit : commits.values()) {
+            oldest = Math.min(oldest, commit.version());
         }
         if (leases.firstKey() >= oldest) {
-            return false;
+            return 0;
         }
         leases.headMap(oldest).clear();
-        releasedBelow = oldest;
-        return true;
+        return oldest;
     }
 
     /// Runs after commits, which must not be reported as failed because of it.

@@ -1,4 +1,4 @@
-/// A node's leases on schema versions, and the pins that writers hold on them.
+/// A node's leases on schema versions, and the table versions that writers commit under.
 @NullMarked
 package io.quorate.sql.ddl.lease;
 

@@ -2,6 +2,7 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.env.RandomSource;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -116,6 +117,9 @@ public interface DdlSession {
 
     /// Sends a WARNING.
     void warn(String sqlState, String message);
+
+    /// Shows how far an index build has come; null when it is over.
+    void progress(@Nullable IndexProgress progress);
 
     /// How values are shown now.
     SessionFormat format();

@@ -39,7 +39,7 @@ final class Pieces implements RowTarget {
     @Override
     public Transaction transaction() {
         if (piece == null) {
-            piece = manager.beginPiece();
+            piece = manager.beginOptimistic();
         }
         return piece;
     }

@@ -7,7 +7,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
-import io.quorate.common.env.Tasks;
+import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
@@ -15,7 +15,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
-import io.quorate.sql.ddl.lease.SchemaWaiter;
+import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.sequence.CounterStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterMeta.OldLease;
@@ -28,8 +28,8 @@ import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +43,10 @@ public final class SchemaManager {
     private static final long POLL_NANOS_MIN = 1_000_000L;
     private static final long POLL_NANOS_MAX = 200_000_000L;
 
-    /// Idle nodes also need a moment to move on, which a short lock_timeout must not count.
-    private static final long DRAIN_NANOS_MIN = SECOND_NANOS;
+    /// How long a new version waits for the nodes' answers before it asks the oracle about their leases.
+    private static final long NOTIFY_NANOS = 100_000_000L;
+
+    private static final int LEASE_TRIES = 3;
 
     static final Service<Long, Boolean> CHANGED =
             new Service<>("schema-changed", new LongCodec(), new BooleanCodec());
@@ -55,6 +57,7 @@ public final class SchemaManager {
     private final ClusterMeta meta;
     private final CatalogStore store;
     private final SchemaLeases leases;
+    private final Supplier<SessionLocks> backgroundLocks;
 
     /// The last schema installed in which no table is blocked.
     private volatile @Nullable Catalog unblocked;
@@ -64,12 +67,15 @@ public final class SchemaManager {
 
     private volatile boolean stopped;
 
+    /// @param backgroundLocks opens the locks of a task that has no session
     public SchemaManager(
             Env env,
             TransactionManager transactions,
             TimestampOracle oracle,
             ClusterMeta meta,
-            CatalogStore store) {
+            CatalogStore store,
+            Supplier<SessionLocks> backgroundLocks) {
+        this.backgroundLocks = backgroundLocks;
         this.env = env;
         this.transactions = transactions;
         this.oracle = oracle;
@@ -86,6 +92,10 @@ public final class SchemaManager {
 
     public void stop() {
         stopped = true;
+    }
+
+    public boolean isStopped() {
+        return stopped;
     }
 
     /// The newest catalog this node knows; loads it if it never did.
@@ -111,8 +121,21 @@ public final class SchemaManager {
         return schema != unblocked;
     }
 
-    /// The catalog in the snapshot of a transaction that has not changed it.
-    ///
+    /// The catalog in a transaction's snapshot.
+    public Catalog catalogAt(Transaction transaction) {
+        return catalogAt(transaction, leases.current());
+    }
+
+    /// The catalog at the snapshot of a running transaction.
+    public Catalog catalogAt(Timestamp snapshot) {
+        return catalogAt(readAt(snapshot));
+    }
+
+    /// As [TransactionManager#readAt].
+    Transaction readAt(Timestamp snapshot) {
+        return transactions.readAt(snapshot);
+    }
+
     /// @param known an earlier version, so that only the differences are read
     public Catalog catalogAt(Transaction transaction, @Nullable Catalog known) {
         Catalog loaded = store.load(transaction, known);
@@ -131,127 +154,32 @@ public final class SchemaManager {
     }
 
     /// The last timestamp at which a transaction may commit that relies on `pin`. Throws
-    /// SERIALIZATION_FAILURE where a table it wrote to changed since and the old version's lease ran
-    /// out.
+    /// SERIALIZATION_FAILURE if a table that it wrote no longer accepts its writes.
     public Timestamp maxCommit(SchemaPin pin) {
-        while (true) {
-            Catalog before = catalog();
+        for (int tries = 0; tries < LEASE_TRIES; tries++) {
             Timestamp until = leases.maxCommit(pin);
             if (!until.equals(Timestamp.ZERO)) {
                 return until;
             }
-            pin.requireUnchangedIn(before);
-            if (reload().version() == before.version()) {
-                throw SchemaPin.schemaChanged();
-            }
+            pin.requireValidIn(reload(), TableDescriptor::writesBlocked);
         }
+        throw SchemaPin.schemaChanged();
     }
 
-    /// Commits a version that forbids writes to these tables, and returns it once all nodes obey.
-    ///
-    /// @param hasTurn whether the caller has the turn to change the schema in another transaction
-    long blockWrites(Set<Long> tables, boolean hasTurn, SchemaWaiter waiter) {
-        Catalog blocking =
-                commitAlone(
-                                hasTurn,
-                                waiter,
-                                change -> {
-                                    for (long oid : tables) {
-                                        TableDescriptor table = change.openCatalog().table(oid);
-                                        if (table != null) {
-                                            change.block(table);
-                                        }
-                                    }
-                                })
-                        .result();
-        notifyNodes(blocking.version());
-        adopt(blocking);
-        awaitEveryoneAt(blocking.version(), waiter.lockTimeoutMillis());
-        return blocking.version();
-    }
-
-    /// Waits for the running schema change, then lifts the blocks that it left on these tables.
-    public void unblockWrites(Set<Long> tables, SchemaWaiter waiter) {
-        SchemaTransaction unblocking =
-                commitAlone(
-                        false,
-                        waiter,
-                        change -> {
-                            // The previous change may not have reached this node yet.
-                            adopt(change.openCatalog());
-                            for (long oid : tables) {
-                                TableDescriptor table = change.openCatalog().table(oid);
-                                if (table != null && table.writesBlocked()) {
-                                    change.put(table);
-                                }
-                            }
-                        });
-        Catalog result = unblocking.result();
-        if (unblocking.hasChanges()) {
-            notifyNodes(result.version());
-        }
-        adopt(result);
-    }
-
-    /// Changes tables of any database in a transaction of its own.
-    public void changeAlone(SchemaWaiter waiter, Consumer<SchemaTransaction> body) {
-        commitAlone(false, waiter, body).afterCommit();
-    }
-
-    private SchemaTransaction commitAlone(
-            boolean hasTurn, SchemaWaiter waiter, Consumer<SchemaTransaction> body) {
-        Transaction transaction =
-                transactions.begin(
-                        new TransactionOptions(
-                                Isolation.READ_COMMITTED,
-                                LockMode.PESSIMISTIC,
-                                false,
-                                false,
-                                waiter.lockTimeoutMillis()));
-        if (waiter.transaction() != null) {
-            transaction.waitOnBehalfOf(waiter.transaction());
-        }
-        SchemaTransaction change =
-                new SchemaTransaction(
-                        this,
-                        transaction,
-                        Isolation.READ_COMMITTED,
-                        new TemporaryObjects(this::newId),
-                        () -> null,
-                        hasTurn);
-        change.limitWaits(waiter.lockTimeoutMillis());
-        try {
-            body.accept(change);
-            change.beforeCommit();
-            transaction.commit(Timestamp.MAX);
-            return change;
-        } catch (QuorateException failed) {
-            // The client's own transaction is not in doubt, whatever became of this one.
-            throw failed.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
-                    ? new QuorateException(
-                            ErrorCode.SERIALIZATION_FAILURE,
-                            "the catalog did not answer during a schema change",
-                            failed)
-                    : failed;
-        } finally {
-            transaction.rollback();
+    /// Runs work that publishes versions without a session, or apart from its session's locks.
+    public void inBackground(Consumer<SchemaPublisher> work) {
+        try (SessionLocks locks = backgroundLocks.get()) {
+            work.accept(new SchemaPublisher(this, locks, () -> 0));
         }
     }
 
     /// Waits until no node holds a lease below `version`, which this node or another has committed.
-    /// Nodes learn of it by [#announce]; those that do not answer lose their lease by time.
-    ///
-    /// @param lockTimeoutMillis 0 for no limit but the expiry of the leases
-    void awaitEveryoneAt(long version, long lockTimeoutMillis) {
-        if (version <= everyoneAt) {
-            return;
+    /// Nodes that do not answer lose their lease by time.
+    void awaitEveryoneAt(long version, long timeoutNanos) {
+        if (version > everyoneAt) {
+            awaitLeasesBelow(version, timeoutNanos);
+            everyoneAt = version;
         }
-        awaitLeasesBelow(
-                version,
-                lockTimeoutMillis == 0
-                        ? Long.MAX_VALUE
-                        : Math.max(DRAIN_NANOS_MIN, lockTimeoutMillis * 1_000_000));
-        everyoneAt = version;
     }
 
     private void awaitLeasesBelow(long version, long timeoutNanos) {
@@ -264,10 +192,19 @@ public final class SchemaManager {
                 return;
             }
             if (env.clock().nanos() - began > timeoutNanos) {
+                List<String> nodes =
+                        old.stream()
+                                .map(lease -> String.valueOf(lease.node().value()))
+                                .distinct()
+                                .toList();
                 throw new QuorateException(
                                 ErrorCode.LOCK_NOT_AVAILABLE,
-                                "schema change waits for transactions on " + old)
-                        .withHint("End the transactions that use the old schema, then try again.");
+                                "canceling statement due to lock timeout")
+                        .withDetail(
+                                "The previous schema version is still leased by node "
+                                        + String.join(", ", nodes)
+                                        + ".")
+                        .withHint("The lease of a node that does not answer ends within seconds.");
             }
             Cancellation.sleep(env, pollNanos);
             pollNanos = Math.min(2 * pollNanos, POLL_NANOS_MAX);
@@ -279,43 +216,48 @@ public final class SchemaManager {
     /// Tells every node, this one included, of a schema that was just committed here. Returns when all
     /// of them work with it, or have lost their leases; where the caller's work is cancelled, when this one does.
     void announce(Catalog committed) {
-        List<Tasks.Task> calls = notifyNodes(committed.version());
         install(committed);
-        Cancellation.seeThrough(env, "spread-schema", () -> spread(committed.version(), calls));
+        Cancellation.seeThrough(env, "spread-schema", () -> awaitPublished(committed));
     }
 
     /// The change is committed, so an unreachable oracle delays the answer and does not fail it.
-    private void spread(long version, List<Tasks.Task> calls) {
+    private void awaitPublished(Catalog committed) {
         while (!stopped) {
             try {
-                leases.renew(version);
-                calls.forEach(Tasks.Task::join);
-                awaitEveryoneAt(version, 0);
+                spread(committed);
+                awaitEveryoneAt(committed.version(), Long.MAX_VALUE);
                 return;
             } catch (QuorateException unreachable) {
                 log.info(
                         "schema not yet published version={} reason=\"{}\"",
-                        version,
+                        committed.version(),
                         unreachable.message());
                 env.tasks().sleepNanos(RENEW_NANOS);
             }
         }
     }
 
-    private List<Tasks.Task> notifyNodes(long version) {
-        List<Tasks.Task> calls = new ArrayList<>();
+    /// Installs and leases a version that was just committed here, and tells the other nodes.
+    void spread(Catalog committed) {
+        List<Promise<Boolean>> answers = new ArrayList<>();
         for (NodeId node : meta.nodes()) {
             if (!node.equals(env.node())) {
-                calls.add(
-                        env.tasks()
-                                .start(
-                                        "announce-schema",
-                                        () ->
-                                                env.network()
-                                                        .call(node, CHANGED, version, CALL_NANOS)));
+                Promise<Boolean> answer = new Promise<>();
+                answers.add(answer);
+                env.tasks()
+                        .start(
+                                "announce-schema",
+                                () -> {
+                                    env.network()
+                                            .call(node, CHANGED, committed.version(), CALL_NANOS);
+                                    answer.complete(true);
+                                });
             }
         }
-        return calls;
+        leases.renew(committed.version());
+        install(committed);
+        long deadline = env.clock().nanos() + NOTIFY_NANOS;
+        answers.forEach(answer -> answer.await(env, Math.max(0, deadline - env.clock().nanos())));
     }
 
     /// Whether this node has `version` or a later one, after loading it if necessary.
@@ -336,9 +278,8 @@ public final class SchemaManager {
         return env;
     }
 
-    /// A transaction for a piece of a backfill: nobody else writes these keys, so it takes no locks
-    /// before its commit.
-    Transaction beginPiece() {
+    /// A transaction that takes no locks before its commit.
+    public Transaction beginOptimistic() {
         return transactions.begin(
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));
@@ -352,10 +293,11 @@ public final class SchemaManager {
                         Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, readOnly, false, 0));
     }
 
-    private Catalog reload() {
+    /// Reads and installs the newest catalog.
+    public Catalog reload() {
         Transaction transaction = begin(true);
         try {
-            return catalogAt(transaction, leases.current());
+            return catalogAt(transaction);
         } finally {
             transaction.rollback();
         }

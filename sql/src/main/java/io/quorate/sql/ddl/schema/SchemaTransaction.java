@@ -2,8 +2,8 @@ package io.quorate.sql.ddl.schema;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -19,18 +19,22 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.lease.SchemaPin;
-import io.quorate.sql.ddl.lease.SchemaWaiter;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.SessionLocks.Scope;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
+import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,129 +44,102 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The changes that one transaction makes to the schema: seen by itself at once, by others after its
-/// commit. From its first change to its end it has the turn: nobody else changes the schema. Changes of
-/// temporary objects are the session's own affair and need no turn.
+/// commit. They lie on top of the newest committed catalog.
+///
+/// A statement runs against one version and then locks its [Footprint]. If a change that committed
+/// meanwhile conflicts with that, the statement runs again, now with the locks. A conflict with an earlier
+/// statement means that a lock was lost, and fails the transaction. Temporary objects need no locks.
 public final class SchemaTransaction {
     private static final Logger log = LoggerFactory.getLogger(SchemaTransaction.class);
 
-    private static final long NO_VERSION = -1;
-
-    /// How long a rollback waits behind other changes before it leaves its blocks to the next writer.
-    private static final long UNBLOCK_WAIT_MILLIS = 1_000;
-
     private final SchemaManager manager;
-    private final CatalogStore store;
-    private final CatalogWriter writer;
+    private final SchemaPublisher publisher;
+    private final SessionLocks locks;
     private final Transaction transaction;
     private final boolean keepsSnapshot;
+    private final TemporaryObjects temporary;
+    private final Supplier<@Nullable SchemaPin> writes;
+    private final Reservation memory;
+    private final CatalogOverlay overlay;
+
+    /// Of the statements so far; all locked.
+    private final List<Footprint> footprints = new ArrayList<>();
+
+    /// The tables whose changes rely on their write blocks.
+    private final List<Long> takenOver = new ArrayList<>();
+
+    /// By table, the version in which this transaction blocked it; also where that was given up.
+    private final Map<Long, Long> blocks = new TreeMap<>();
+
     private final Set<Long> created = new TreeSet<>();
     private final Set<Long> droppedSequences = new TreeSet<>();
-    private final Set<Long> takenOver = new TreeSet<>();
-    private final Set<Long> written = new TreeSet<>();
-    private final Set<Long> removed = new TreeSet<>();
-
-    /// Tables that may be blocked on its behalf, also where taking them over was given up.
-    private final Set<Long> blocked = new TreeSet<>();
-
     private final List<Pieces> loads = new ArrayList<>();
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
 
-    private final TemporaryObjects temporary;
-    private final Supplier<@Nullable SchemaPin> earlierWrites;
-
-    /// The committed schema when the turn was taken; nobody else changes it afterwards.
-    private @Nullable Catalog atTurn;
-
-    private @Nullable Catalog working;
-    private long baseVersion;
-    private boolean hasTurn;
-    private boolean changed;
-    private boolean isLocal;
-    private long lockTimeoutMillis;
-
-    /// The version in which the running statement looked up names without having the turn.
-    private long resolvedIn = NO_VERSION;
-
+    private boolean isInStatement;
     private boolean mustRestart;
+    private boolean hasLostLock;
 
-    /// Whether another change committed after this one took the turn. The turn is a row lock, which a
-    /// failed leader can lose.
-    private boolean lostTurn;
+    /// The version that the commit writes.
+    private @Nullable Catalog result;
 
-    /// @param earlierWrites gives the pin of the rows written before the first change, if any
+    /// The changes up to one moment.
+    public record Mark(int edits, int footprints, int takenOver) {
+        public static final Mark NONE = new Mark(0, 0, 0);
+    }
+
+    /// @param writes gives the pin of the rows that the transaction wrote, if any
+    /// @param memory for the changed descriptors; released when the transaction ends
     public SchemaTransaction(
             SchemaManager manager,
+            SchemaPublisher publisher,
             Transaction transaction,
             Isolation isolation,
             TemporaryObjects temporary,
-            Supplier<@Nullable SchemaPin> earlierWrites) {
-        this(manager, transaction, isolation, temporary, earlierWrites, false);
-    }
-
-    /// @param hasTurn whether another transaction holds the turn on behalf of this one
-    SchemaTransaction(
-            SchemaManager manager,
-            Transaction transaction,
-            Isolation isolation,
-            TemporaryObjects temporary,
-            Supplier<@Nullable SchemaPin> earlierWrites,
-            boolean hasTurn) {
-        this.keepsSnapshot = isolation != Isolation.READ_COMMITTED;
+            Supplier<@Nullable SchemaPin> writes,
+            Reservation memory) {
         this.manager = manager;
-        this.store = manager.store();
+        this.publisher = publisher;
+        this.locks = publisher.locks();
         this.transaction = transaction;
-        this.writer = store.writer(transaction);
+        this.keepsSnapshot = isolation != Isolation.READ_COMMITTED;
         this.temporary = temporary;
-        this.earlierWrites = earlierWrites;
-        this.hasTurn = hasTurn;
+        this.writes = writes;
+        this.memory = memory;
+        this.overlay = new CatalogOverlay(manager.store(), manager.catalog());
     }
 
-    /// The schema to look names up in: the changed one, or the node's newest before the first change.
+    /// The session's database as changed so far.
     public Schema known() {
-        Catalog schema = working;
-        return temporary.over(schema != null ? schema : manager.catalog());
+        return temporary.over(catalog());
     }
 
-    /// Runs a DDL statement. If another change commits before it gets the turn, what it looked up until
-    /// then is out of date, and it runs once more.
-    public <T> T runStatement(Supplier<T> statement, Runnable beforeRestart) {
-        requireWritesValid();
-        TemporaryObjects.State before = temporary.mark();
-        resolvedIn = isOpen() ? NO_VERSION : manager.catalog().version();
-        mustRestart = false;
-        try {
-            return statement.get();
-        } catch (QuorateException error) {
-            if (!mustRestart) {
-                throw error;
-            }
-        } finally {
-            resolvedIn = NO_VERSION;
+    public Schema open() {
+        return known();
+    }
+
+    public Catalog openCatalog() {
+        return catalog();
+    }
+
+    /// All databases as changed so far. During a DDL statement, others' changes do not show.
+    public Catalog catalog() {
+        if (!isInStatement) {
+            follow(manager.catalog());
         }
-        temporary.rollbackTo(before);
-        beforeRestart.run();
-        return statement.get();
+        return overlay.working();
     }
 
-    /// @param ownVersions how many versions the statement committed itself on its way to the turn
-    private void restartIfOvertaken(int ownVersions) {
-        mustRestart = resolvedIn != NO_VERSION && resolvedIn + ownVersions != baseVersion;
-        resolvedIn = NO_VERSION;
-        if (mustRestart) {
-            throw SchemaPin.schemaChanged();
-        }
+    /// Whether statements have to be bound against [#known].
+    public boolean isOpen() {
+        return isInStatement || !overlay.isEmpty();
     }
 
-    /// Sets the lock_timeout for waits on other schema changes and on writers; 0 for none.
-    public void limitWaits(long millis) {
-        lockTimeoutMillis = millis;
-    }
-
-    /// Whether the statements from now on are about temporary objects only.
-    public void workLocally(boolean local) {
-        isLocal = local;
+    /// Whether the transaction has created or changed the table, so that no other change can reach it.
+    public boolean hasChanged(TableDescriptor table) {
+        return overlay.hasTable(table.oid());
     }
 
     /// The session's temporary objects as changed so far.
@@ -184,175 +161,267 @@ public final class SchemaTransaction {
         return keepsSnapshot;
     }
 
-    public boolean isOpen() {
-        return working != null;
-    }
+    // Statements.
 
-    /// The schema to change, after waiting for whoever changes it now.
-    public Schema open() {
-        if (!isLocal) {
-            openCatalog();
-        }
-        return known();
-    }
-
-    /// All databases as changed so far, after waiting for whoever changes them now.
-    public Catalog openCatalog() {
-        Catalog schema = working;
-        if (schema == null) {
-
-            if (!hasTurn) {
-                takeTurn();
-            }
-            load();
-            requireWritesValid();
-            restartIfOvertaken(0);
-            schema = Check.present(working, "what was loaded is there");
-        }
-        return schema;
-    }
-
-    /// Rows are only validated or copied under the turn, so the turn protects earlier writes as their
-    /// pin did. The pin is kept until then if the turn is free. Otherwise it is released first, since
-    /// the holder may be waiting for it, and [#requireWritesValid] finds out what happened meanwhile.
-    private void takeTurn() {
-        SchemaPin pin = earlierWrites.get();
-        if (pin != null) {
-            lockTurn(WaitPolicy.NOWAIT);
-            manager.leases().unpin(pin);
-        }
-        lockTurn(WaitPolicy.WAIT);
-    }
-
-    private void lockTurn(WaitPolicy wait) {
-        while (!hasTurn) {
+    /// Runs a DDL statement, again if a concurrent change has outdated what it looked up.
+    public <T> T runStatement(Supplier<T> statement, Runnable beforeRestart) {
+        Check.that(!isInStatement, "DDL statements do not nest");
+        while (true) {
+            Catalog before = catalog();
+            requireValid();
+            Mark mark = mark();
+            TemporaryObjects.State temporaryMark = temporary.mark();
+            int savepoint = transaction.savepoint();
+            boolean isDone = false;
+            isInStatement = true;
+            mustRestart = false;
             try {
-                store.takeTurn(transaction, wait);
-                hasTurn = true;
+                T answer = statement.get();
+                memory.resize(overlay.bytes());
+                lockFootprint(before);
+                isDone = true;
+                return answer;
             } catch (QuorateException error) {
-                if (wait == WaitPolicy.NOWAIT && error.code() == ErrorCode.LOCK_NOT_AVAILABLE) {
-                    return;
-                }
-                if (error.code() != ErrorCode.NEWER_ROW) {
+                if (!mustRestart) {
                     throw error;
                 }
-                // The previous holder wrote the key after our snapshot.
-                transaction.beginStatement();
+            } finally {
+                isInStatement = false;
+                if (!isDone) {
+                    rollbackTo(mark);
+                }
             }
+            transaction.rollbackTo(savepoint);
+            temporary.rollbackTo(temporaryMark);
+            beforeRestart.run();
+            Cancellation.check();
         }
     }
 
-    /// Throws SERIALIZATION_FAILURE if a table written earlier changed before the turn was taken, or any
-    /// table after it was lost. Rows may be gone then, even after a rollback to a savepoint.
-    public void requireWritesValid() {
-        if (lostTurn) {
-            throw SchemaPin.schemaChanged();
-        }
-        SchemaPin pin = earlierWrites.get();
-        if (pin != null && atTurn != null) {
-            pin.requireUnchangedIn(atTurn);
-        }
-    }
-
-    /// Loads what is there now, with what this transaction made of it. Tables that were taken over are
-    /// blocked for everybody else only.
-    ///
-    /// @return the schema as it is stored
-    private Catalog load() {
-        transaction.beginStatement();
-        Catalog stored = stored();
-        if (atTurn == null) {
-            atTurn = stored;
-        } else {
-            lostTurn |=
-                    atTurn.tables().stream().anyMatch(table -> wasChangedByOthers(table, stored));
-        }
-        baseVersion = stored.version();
-        Catalog unblocked = stored;
-        for (long oid : blocked) {
-            TableDescriptor table = stored.table(oid);
-            if (table != null && table.writesBlocked()) {
-                unblocked = unblocked.with(table.withWritesBlocked(false));
-            }
-        }
-        working = unblocked;
-        return stored;
-    }
-
-    private boolean wasChangedByOthers(TableDescriptor before, Catalog stored) {
-        TableDescriptor now = stored.table(before.oid());
-        return (now == null || now.version() != before.version())
-                && !written.contains(before.oid())
-                && !removed.contains(before.oid());
-    }
-
-    /// The schema as the transaction sees it in the catalog.
-    private Catalog stored() {
-        return changed ? store.load(transaction) : store.load(transaction, manager.catalog());
-    }
-
-    /// After the transaction's writes went back to a savepoint.
-    public void restore() {
-        dropPieces();
-        if (hasTurn) {
-            load();
-        }
-    }
-
-    /// Makes sure that no other node writes to these tables any more, so that they may be changed here.
-    /// Tables of this transaction's own making need nothing; for the others it takes a version of its own.
-    public void takeOver(Collection<TableDescriptor> tables) {
-        Set<Long> others = new TreeSet<>();
-        for (TableDescriptor table : tables) {
-            if (!created.contains(table.oid())
-                    && !takenOver.contains(table.oid())
-                    && !temporary.has(table)) {
-                others.add(table.oid());
-            }
-        }
-        if (others.isEmpty()) {
+    /// Tables come first, since there a transaction that already uses one may pass the queue.
+    private void lockFootprint(Catalog before) {
+        Catalog after = overlay.working();
+        Footprint footprint = CatalogDiff.ofOwn(before, after);
+        if (footprint.exclusive().isEmpty()) {
             return;
         }
-        if (earlierWrites.get() != null) {
-            // The block waits for every pin, ours included, so the turn must replace that first.
-            openCatalog();
+        for (TableDescriptor old : overlay.base().tables()) {
+            TableDescriptor now = after.table(old.oid());
+            if (overlay.hasTable(old.oid())
+                    && !takenOver.contains(old.oid())
+                    && (now != null || after.database(databaseOf(old)) != null)) {
+                requireInSnapshot(old);
+                lock(
+                        List.of(old.oid()),
+                        now != null && now.acceptsWritesOf(old.version())
+                                ? TableLockMode.SHARE_UPDATE_EXCLUSIVE
+                                : TableLockMode.ALTER);
+            }
         }
-        blocked.addAll(others);
-        SchemaWaiter waiter = new SchemaWaiter(transaction, lockTimeoutMillis);
-        long blockedIn = manager.blockWrites(others, hasTurn, waiter);
-        if (!hasTurn) {
-            takeTurn();
-        }
-        Catalog stored = load();
-        if (stored.version() != blockedIn && !keepsSnapshot) {
-            // Before we had the turn a writer may have lifted the block. Even if another change
-            // has set it again since, the writers in between have yet to finish.
-            blockedIn = manager.blockWrites(others, true, waiter);
-            stored = load();
-        }
-        if (stored.version() != blockedIn || !areBlocked(stored, others)) {
-            throw new QuorateException(
-                            ErrorCode.SERIALIZATION_FAILURE,
-                            "could not change the table because of a concurrent schema change")
-                    .withHint("Run the transaction again, at READ COMMITTED.");
-        }
-        requireWritesValid();
-        takenOver.addAll(others);
-        restartIfOvertaken(1);
+        lock(
+                footprint.tables().stream().filter(oid -> !overlay.hasTable(oid)).toList(),
+                TableLockMode.ACCESS_SHARE);
+        lockObjects(footprint.exclusive(), TableLockMode.EXCLUSIVE);
+        lockObjects(footprint.shared(), TableLockMode.SHARE);
+        restartIfOvertaken(footprint, manager.reload());
+        footprints.add(footprint);
     }
 
-    /// Whether this transaction would see a block on the table that is committed now.
-    public boolean canTakeOver(TableDescriptor table) {
-        return !keepsSnapshot && !written.contains(table.oid());
+    private long databaseOf(TableDescriptor table) {
+        return overlay.base().databaseOfTable(table.oid(), Catalog.SHARED);
     }
+
+    private void lock(Collection<Long> tables, TableLockMode mode) {
+        locks.lockAll(tables.stream().map(LockTag::relation).toList(), mode, Scope.TRANSACTION);
+    }
+
+    private void lockObjects(Collection<String> names, TableLockMode mode) {
+        locks.lockAll(names.stream().map(LockTag::object).toList(), mode, Scope.TRANSACTION);
+    }
+
+    private void restartIfOvertaken(Footprint footprint, Catalog newest) {
+        if (newest.version() > overlay.base().version()
+                && CatalogDiff.ofCommitted(overlay.base(), newest).conflictsWith(footprint)) {
+            throw restart();
+        }
+    }
+
+    private QuorateException restart() {
+        mustRestart = true;
+        return SchemaPin.schemaChanged();
+    }
+
+    /// Moves the changes on top of a newer catalog.
+    private void follow(Catalog newer) {
+        if (hasLostLock || newer.version() <= overlay.base().version()) {
+            return;
+        }
+        if (!footprints.isEmpty()) {
+            Footprint others = CatalogDiff.ofCommitted(overlay.base(), newer);
+            hasLostLock =
+                    footprints.stream().anyMatch(others::conflictsWith)
+                            || !takenOver.stream()
+                                    .map(newer::table)
+                                    .allMatch(table ->
+                                            table != null
+                                                    && SchemaPublisher.isOneOf(blocks, table));
+        }
+        if (!hasLostLock) {
+            overlay.rebase(newer);
+        }
+    }
+
+    /// Throws SERIALIZATION_FAILURE if another change got past one of this transaction's locks.
+    public void requireValid() {
+        if (hasLostLock) {
+            throw SchemaPin.schemaChanged();
+        }
+        SchemaPin pin = writes.get();
+        if (pin != null) {
+            pin.requireValidIn(overlay.base(), _ -> false);
+        }
+    }
+
+    public Mark mark() {
+        return new Mark(overlay.mark(), footprints.size(), takenOver.size());
+    }
+
+    /// Takes back the changes since a mark. Their blocks stay until a writer or the end lifts them.
+    public void rollbackTo(Mark mark) {
+        dropPieces();
+        footprints.subList(mark.footprints(), footprints.size()).clear();
+        takenOver.subList(mark.takenOver(), takenOver.size()).clear();
+        overlay.rollbackTo(mark.edits());
+        memory.force(overlay.bytes());
+    }
+
+    // Tables that others use.
+
+    /// Waits for the transactions that write to these tables or have locked them, and keeps out new ones
+    /// until this transaction ends. Queries go on. New and temporary tables need nothing.
+    public void takeOver(Collection<TableDescriptor> tables) {
+        takeOver(tables, TableLockMode.ALTER, true);
+    }
+
+    /// As [#takeOver], for changes that leave columns and rows alone: ACCESS SHARE locks do not conflict.
+    public void blockWrites(Collection<TableDescriptor> tables) {
+        takeOver(tables, TableLockMode.EXCLUSIVE, true);
+    }
+
+    /// As [#takeOver], for tables whose rows do not matter any more.
+    public void takeOverToDiscard(Collection<TableDescriptor> tables) {
+        takeOver(tables, TableLockMode.ALTER, false);
+    }
+
+    private void takeOver(
+            Collection<TableDescriptor> tables, TableLockMode mode, boolean needsRows) {
+        Set<Long> oids = committed(tables);
+        if (oids.isEmpty()) {
+            return;
+        }
+        lock(oids, mode);
+        takenOver.forEach(oids::remove);
+        if (oids.isEmpty()) {
+            return;
+        }
+        Catalog blocking = publisher.block(oids, blocks);
+        restartIfOvertaken(footprintOf(oids), blocking);
+        if (!keepsSnapshot) {
+            transaction.beginStatement();
+        }
+        for (long oid : oids) {
+            if (keepsSnapshot && needsRows) {
+                requireRowsInSnapshot(Check.present(overlay.base().table(oid), "it is committed"));
+            }
+            takenOver.add(oid);
+            TableDescriptor table = overlay.working().table(oid);
+            if (table != null) {
+                // A new version even if the descriptor stays: its rows are validated or moved.
+                put(table.change().build());
+            }
+        }
+    }
+
+    /// Keeps other schema changes away from a table until this transaction ends. Writers go on.
+    public void lockAgainstChanges(TableDescriptor table) {
+        Set<Long> oids = committed(List.of(table));
+        if (!oids.isEmpty()) {
+            lock(oids, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+            restartIfOvertaken(footprintOf(oids), manager.reload());
+        }
+    }
+
+    private Set<Long> committed(Collection<TableDescriptor> tables) {
+        Set<Long> oids = new TreeSet<>();
+        for (TableDescriptor table : tables) {
+            if (overlay.base().table(table.oid()) != null) {
+                oids.add(table.oid());
+            }
+        }
+        return oids;
+    }
+
+    /// Conflicts with every change of the tables and with their new dependents.
+    private Footprint footprintOf(Set<Long> tables) {
+        Footprint footprint = new Footprint();
+        for (long oid : tables) {
+            long database = overlay.base().databaseOfTable(oid, Catalog.SHARED);
+            footprint.exclusive().add(Footprint.row(CatalogDiff.TABLE, database, oid));
+            footprint.exclusive().add(Footprint.object(oid));
+        }
+        return footprint;
+    }
+
+    /// Before a DDL statement reads tables at the transaction's current snapshot: makes sure that their
+    /// descriptors are those of that snapshot.
+    public void admitReads(Collection<TableDescriptor> tables) {
+        Set<Long> oids = committed(tables);
+        takenOver.forEach(oids::remove);
+        if (oids.isEmpty()) {
+            return;
+        }
+        Catalog atSnapshot = manager.catalogAt(transaction.readTimestamp());
+        for (long oid : oids) {
+            TableDescriptor table = Check.present(overlay.base().table(oid), "it is committed");
+            if (!hasVersionOf(table, atSnapshot)) {
+                throw keepsSnapshot ? SnapshotCheck.changedSinceSnapshot(table) : restart();
+            }
+        }
+    }
+
+    private static boolean hasVersionOf(TableDescriptor table, Catalog catalog) {
+        TableDescriptor found = catalog.table(table.oid());
+        return found != null && found.version() == table.version();
+    }
+
+    /// The transaction goes on to read a table that it changed through its own descriptor, which must
+    /// therefore derive from the snapshot's.
+    private void requireInSnapshot(TableDescriptor table) {
+        if (keepsSnapshot && !hasVersionOf(table, manager.catalogAt(transaction.readTimestamp()))) {
+            throw SnapshotCheck.changedSinceSnapshot(table);
+        }
+    }
+
+    private void requireRowsInSnapshot(TableDescriptor table) {
+        Timestamp snapshot = transaction.readTimestamp();
+        TableDescriptor then = manager.catalogAt(snapshot).table(table.oid());
+        if (then != null && SchemaPublisher.isOneOf(blocks, then)) {
+            return;
+        }
+        requireInSnapshot(table);
+        Transaction now = manager.begin(true);
+        try {
+            SnapshotCheck.requireSameRows(table, manager.readAt(snapshot), now);
+        } finally {
+            now.rollback();
+        }
+    }
+
+    // Changing objects.
 
     public void create(TableDescriptor table) {
         created.add(table.oid());
         put(table);
-    }
-
-    public boolean isCreatedHere(TableDescriptor table) {
-        return created.contains(table.oid());
     }
 
     /// Puts a table in its place whose rows go under a number that nobody used before.
@@ -367,8 +436,7 @@ public final class SchemaTransaction {
     /// @param mayGoBack whether the transaction may go back to before the load and yet commit
     public RowTarget targetFor(TableDescriptor table, boolean mayGoBack) {
         boolean isUnseen =
-                working != null
-                        && !temporary.has(table)
+                !temporary.has(table)
                         && (created.contains(table.oid())
                                 || emptied.contains(table.primary().storage()));
         return isUnseen
@@ -391,17 +459,18 @@ public final class SchemaTransaction {
     }
 
     public void put(TableDescriptor table) {
-        store(table.writesBlocked() ? table.withWritesBlocked(false) : table);
-    }
-
-    /// Puts a table that nobody may write to.
-    void block(TableDescriptor table) {
-        store(table.withWritesBlocked(true));
+        TableDescriptor stored = table.withBlockedIn(0);
+        if (temporary.has(table)) {
+            temporary.change(objects -> objects.with(stored));
+        } else {
+            changeIn(
+                    catalog().databaseOfTable(table.oid(), temporary.database()),
+                    out -> out.put(stored),
+                    objects -> objects.with(stored));
+        }
     }
 
     public void remove(TableDescriptor table) {
-        takenOver.remove(table.oid());
-        removed.add(table.oid());
         change(table.schema(), out -> out.remove(table), objects -> objects.without(table));
     }
 
@@ -462,7 +531,7 @@ public final class SchemaTransaction {
     }
 
     public void put(RightsDescriptor rights) {
-        boolean isOfDatabase = openCatalog().database(rights.object()) != null;
+        boolean isOfDatabase = catalog().database(rights.object()) != null;
         changeIn(
                 isOfDatabase ? Catalog.SHARED : temporary.database(),
                 out -> out.put(rights),
@@ -470,10 +539,10 @@ public final class SchemaTransaction {
     }
 
     public void put(DatabaseDescriptor database) {
-        Catalog catalog = openCatalog();
-        writer.put(database);
-        changed = true;
-        working = catalog.with(database);
+        requireInStatement();
+        if (!database.equals(catalog().database(database.oid()))) {
+            overlay.changeDatabases(out -> out.put(database), catalog().with(database));
+        }
     }
 
     /// Removes a database with everything in it. Its rows are left to [DeadStorages].
@@ -481,11 +550,14 @@ public final class SchemaTransaction {
         long oid = database.oid();
         comment(new CommentTarget(CommentTarget.DATABASE, oid, 0), null);
         changeIn(Catalog.SHARED, out -> out.removeRights(oid), all -> all.withoutRights(oid));
-        Catalog catalog = openCatalog();
-        removed.addAll(catalog.objects(oid).tables().keySet());
-        droppedSequences.addAll(catalog.objects(oid).sequences().keySet());
-        writer.remove(database);
-        working = catalog.without(database);
+        droppedSequences.addAll(catalog().objects(oid).sequences().keySet());
+        Transaction reader = manager.begin(true);
+        try {
+            overlay.changeDatabases(
+                    out -> out.remove(database, reader), catalog().without(database));
+        } finally {
+            reader.rollback();
+        }
     }
 
     /// @param text null to take the comment away
@@ -522,71 +594,68 @@ public final class SchemaTransaction {
     /// Changes the objects of a scope of the [Catalog].
     public void changeIn(
             long scope, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
-        Catalog catalog = openCatalog();
-        if (scope != Catalog.SHARED && catalog.database(scope) == null) {
+        requireInStatement();
+        if (scope != Catalog.SHARED && catalog().database(scope) == null) {
             throw Catalog.databaseDropped();
         }
-        CatalogWriter out = writer.in(scope);
-        write.accept(out);
-        SchemaObjects objects = change.apply(catalog.objects(scope));
-        changed = true;
-        working =
-                catalog.with(
-                        scope, scope == Catalog.SHARED ? objects : withoutOrphans(objects, out));
+        overlay.change(scope, write, change);
     }
 
-    /// Makes the changes ready to commit. Waits until no node uses a version before the one this
-    /// transaction started from.
+    private void requireInStatement() {
+        Check.that(isInStatement, "the catalog changes only in a DDL statement");
+    }
+
+    // Ending.
+
+    /// Writes the changes as the next version, under the version lock. Waits until no node uses a version
+    /// before the newest.
     public void beforeCommit() {
-        Catalog schema = working;
-        if (schema == null) {
+        if (overlay.isEmpty()) {
+            // Its rows commit under a lease, which a block that it gave up would refuse.
+            if (!blocks.isEmpty()) {
+                publisher.unblock(blocks);
+                blocks.clear();
+            }
             return;
         }
-        requireWritesValid();
-        for (long oid : blocked) {
-            TableDescriptor table = schema.table(oid);
-            if (table != null) {
-                // A new version even if the descriptor is the same: its rows were validated or
-                // moved.
-                put(table.change().build());
+        publisher.lockVersion();
+        Transaction reader = manager.begin(true);
+        try {
+            follow(manager.catalogAt(reader));
+            requireValid();
+            // The version's row orders this commit before any later block, so no lease has to.
+            SchemaPin pin = writes.get();
+            if (pin != null) {
+                pin.requireValidIn(
+                        overlay.base(),
+                        table -> table.writesBlocked() && !SchemaPublisher.isOneOf(blocks, table));
             }
+            publisher.awaitEveryoneAt(overlay.base().version());
+            result = overlay.writeTo(transaction, reader.readTimestamp());
+        } finally {
+            reader.rollback();
         }
-        if (changed) {
-            if (store.version(transaction) != baseVersion) {
-                // The turn was lost with a leader, by this transaction or by another one.
-                throw SchemaPin.schemaChanged();
-            }
-            writer.finish(baseVersion + 1);
-            manager.awaitEveryoneAt(baseVersion, lockTimeoutMillis);
-        }
-    }
-
-    boolean hasChanges() {
-        return changed;
-    }
-
-    /// The schema that the commit leaves.
-    Catalog result() {
-        Catalog schema = Check.present(working, "the schema was opened");
-        return changed ? schema.withVersion(baseVersion + 1) : schema;
     }
 
     /// After the commit: waits until every node works with the new version.
     public void afterCommit() {
-        if (changed) {
-            manager.announce(result());
-        } else {
-            unblock();
+        publisher.unlockVersion();
+        memory.release();
+        Catalog committed = result;
+        if (committed != null) {
+            manager.announce(committed);
+            takenOver.forEach(blocks::remove);
+            deleteCounters(committed);
         }
-        deleteCounters();
+        unblock();
     }
 
     /// Not part of the transaction, which would conflict with every write of a sequence's owner.
-    private void deleteCounters() {
+    private void deleteCounters(Catalog committed) {
         try {
             for (long oid : droppedSequences) {
                 // A rollback to a savepoint may have brought it back.
-                if (known().sequence(oid) == null) {
+                if (temporary.over(committed).sequence(oid) == null) {
                     manager.counters().delete(oid);
                 }
             }
@@ -597,62 +666,29 @@ public final class SchemaTransaction {
 
     /// After a rollback: others may write again to what was taken over.
     public void afterRollback() {
+        publisher.unlockVersion();
+        memory.release();
         dropPieces();
         unblock();
     }
 
-    /// Who never had the turn may have given up waiting for it, and does not wait for it now.
+    /// Goes on in the background if the session is cancelled.
     private void unblock() {
-        if (blocked.isEmpty()) {
+        if (blocks.isEmpty()) {
             return;
         }
-        Runnable unblocking =
+        Cancellation.seeThrough(
+                manager.env(),
+                "unblock-writes",
                 () -> {
                     try {
-                        manager.unblockWrites(
-                                blocked, new SchemaWaiter(null, hasTurn ? UNBLOCK_WAIT_MILLIS : 0));
+                        manager.inBackground(background -> background.unblock(blocks));
                     } catch (QuorateException unreachable) {
                         log.info(
                                 "tables are left to their next writer to unblock oids={}",
-                                blocked,
+                                blocks.keySet(),
                                 unreachable);
                     }
-                };
-        if (hasTurn) {
-            Cancellation.seeThrough(manager.env(), "unblock-writes", unblocking);
-        } else {
-            manager.env().tasks().start("unblock-writes", unblocking);
-        }
-    }
-
-    private void store(TableDescriptor table) {
-        written.add(table.oid());
-        if (temporary.has(table)) {
-            temporary.change(objects -> objects.with(table));
-            return;
-        }
-        changeIn(
-                openCatalog().databaseOfTable(table.oid(), temporary.database()),
-                out -> out.put(table),
-                objects -> objects.with(table));
-    }
-
-    private static SchemaObjects withoutOrphans(SchemaObjects objects, CatalogWriter out) {
-        SchemaObjects kept = objects;
-        for (CommentTarget orphan : objects.orphanedComments()) {
-            out.removeComment(orphan);
-            kept = kept.withoutComment(orphan);
-        }
-        for (long orphan : objects.orphanedRights()) {
-            out.removeRights(orphan);
-            kept = kept.withoutRights(orphan);
-        }
-        return kept;
-    }
-
-    private static boolean areBlocked(Catalog schema, Set<Long> tables) {
-        return tables.stream()
-                .map(schema::table)
-                .allMatch(table -> table == null || table.writesBlocked());
+                });
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
-import io.quorate.common.memory.MemoryPool;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.NamespaceDescriptor;
@@ -51,11 +50,6 @@ public final class TemporaryObjects {
 
     /// The last schema that was shown with the temporary objects in it.
     private record Picture(Catalog shared, SchemaObjects objects, Schema whole) {}
-
-    /// For work that creates none and belongs to no database.
-    TemporaryObjects(LongSupplier ids) {
-        this(Catalog.SHARED, ids, 0, new MemoryAccount(MemoryPool.unlimited()));
-    }
 
     /// @param database the oid of the session's
     /// @param ids gives oids

@@ -10,8 +10,8 @@ import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
-import io.quorate.sql.ddl.lease.SchemaWaiter;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
@@ -73,20 +73,21 @@ public final class StatisticsKeeper {
     /// @param columnIds those to look at; empty for all
     /// @param reader sees the rows; null for what is committed
     public void analyze(
-            TableDescriptor table, Set<Integer> columnIds, @Nullable Transaction reader) {
+            TableDescriptor table,
+            Set<Integer> columnIds,
+            @Nullable Transaction reader,
+            SchemaPublisher publisher) {
         changed.remove(table.oid());
         TableStatistics found =
                 reader == null ? lookAt(table) : TableAnalysis.of(env, table, reader);
-        schemas.changeAlone(
-                new SchemaWaiter(reader, 0),
-                change -> {
-                    TableDescriptor now = change.openCatalog().table(table.oid());
-                    if (now != null
-                            && !now.writesBlocked()
-                            && now.primary().storage() == table.primary().storage()) {
-                        change.put(now.withStatistics(merged(now, found, columnIds)));
-                    }
-                });
+        publisher.publish(change -> {
+            TableDescriptor now = change.working().table(table.oid());
+            if (now != null
+                    && !now.writesBlocked()
+                    && now.primary().storage() == table.primary().storage()) {
+                change.put(now.withStatistics(merged(now, found, columnIds)));
+            }
+        });
     }
 
     private TableStatistics lookAt(TableDescriptor table) {
@@ -99,7 +100,7 @@ public final class StatisticsKeeper {
         }
     }
 
-    /// The same within a transaction that changes the schema, or of a temporary table.
+    /// The same for a temporary table, or one that the transaction has changed.
     public void analyzeWithin(
             TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change) {
         TableStatistics found = TableAnalysis.of(env, table, change.transaction());
@@ -158,7 +159,7 @@ public final class StatisticsKeeper {
 
     private void analyzeQuietly(TableDescriptor table) {
         try {
-            analyze(table, Set.of(), null);
+            schemas.inBackground(publisher -> analyze(table, Set.of(), null, publisher));
         } catch (QuorateException e) {
             log.info("table is analysed later table={} why={}", table.name(), e.message());
         } catch (RuntimeException | InvariantBroken failure) {

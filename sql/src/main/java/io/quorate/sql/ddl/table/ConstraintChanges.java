@@ -71,7 +71,7 @@ public final class ConstraintChanges {
                                     + "\"")
                     .withDetail("This feature is not yet supported on partitioned tables.");
         }
-        changes.takeOver(List.of(found, target));
+        changes.blockWrites(List.of(found, target));
         TableDescriptor table = TableChanges.current(changes, found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.open())) {
@@ -116,7 +116,7 @@ public final class ConstraintChanges {
     /// while one snapshot is checked.
     static void validate(String name, TableDescriptor found, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(found));
+        changes.lockAgainstChanges(found);
         TableDescriptor table = TableChanges.current(changes, found);
         String shown = "constraint \"" + name + "\" of relation \"" + table.name() + "\"";
         if (!table.hasConstraint(name)) {

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.backfill.TableRewrites;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -36,7 +37,9 @@ public final class IndexChanges {
         this.meta = meta;
     }
 
-    public void create(CreateIndex statement, TableDescriptor found, DdlSession session) {
+    /// As [io.quorate.sql.ddl.DdlExecutor#createIndex].
+    public @Nullable Target create(
+            CreateIndex statement, TableDescriptor found, boolean isOnline, DdlSession session) {
         refuseUnsupported(statement, session);
         StorageHints.accept(statement.storage(), statement.tablespace(), session);
         SchemaTransaction changes = session.changes();
@@ -46,13 +49,17 @@ public final class IndexChanges {
             if (statement.ifNotExists()) {
                 session.notice(
                         "42P07", "relation \"" + written.text() + "\" already exists, skipping");
-                return;
+                return null;
             }
             throw new QuorateException(
                     ErrorCode.DUPLICATE_TABLE,
                     "relation \"" + written.text() + "\" already exists");
         }
-        changes.takeOver(List.of(found));
+        if (isOnline) {
+            changes.lockAgainstChanges(found);
+        } else {
+            changes.blockWrites(List.of(found));
+        }
         TableDescriptor table = current(changes, found);
         String name =
                 written != null
@@ -117,7 +124,14 @@ public final class IndexChanges {
                 hidden.isEmpty()
                         ? table
                         : table.withColumns(all, table.nextColumnId() + hidden.size());
-        add(changes, widened, index, session);
+        if (!isOnline || changes.temporary().has(table)) {
+            add(changes, widened, index, session);
+            return null;
+        }
+        List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
+        secondary.add(index.withState(IndexDescriptor.State.DELETE_ONLY));
+        changes.put(widened.withSecondary(secondary).compatibleWith(table));
+        return new Target(table.oid(), secondary.getLast());
     }
 
     private static ColumnOrder orderOf(IndexElement element) {

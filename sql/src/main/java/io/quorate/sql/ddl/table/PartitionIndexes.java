@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Indexes and key constraints of single partitions, and ALTER INDEX … ATTACH PARTITION.
 ///
@@ -51,13 +53,17 @@ public final class PartitionIndexes {
     }
 
     /// CREATE INDEX on a partition: a partial index of its table.
-    public void create(TableStatement.CreateIndex statement, TablePart part) {
-        create(statement, part, PartitionIndex.Constraint.NONE);
+    ///
+    /// @return as [io.quorate.sql.ddl.DdlExecutor#createIndex]
+    public @Nullable Target create(
+            TableStatement.CreateIndex statement, TablePart part, boolean isOnline) {
+        return create(statement, part, isOnline, PartitionIndex.Constraint.NONE);
     }
 
-    private void create(
+    private @Nullable Target create(
             TableStatement.CreateIndex statement,
             TablePart part,
+            boolean isOnline,
             PartitionIndex.Constraint constraint) {
         if (statement.unique()) {
             PartitionChanges.checkKey(
@@ -72,9 +78,10 @@ public final class PartitionIndexes {
                             .toList());
         }
         SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(part.table()));
         TableDescriptor before = TableChanges.current(changes, part.table());
-        indexes.create(PartitionChanges.ofTable(statement, part), before, session);
+        Target unfinished =
+                indexes.create(
+                        PartitionChanges.ofTable(statement, part), before, isOnline, session);
         TableDescriptor table = TableChanges.current(changes, before);
         IndexDescriptor index =
                 table.secondary().stream()
@@ -83,7 +90,7 @@ public final class PartitionIndexes {
                         .orElse(null);
         if (index == null) {
             // IF NOT EXISTS found one.
-            return;
+            return null;
         }
         if (statement.name() == null) {
             Schema schema = changes.open();
@@ -116,12 +123,14 @@ public final class PartitionIndexes {
         }
         String bound =
                 session.definitions().key(Parser.parseExpression(part.condition()), true, table);
-        changes.put(
+        table =
                 with(
                         table,
                         part.oid(),
                         new PartitionIndex.Own(
-                                index.oid(), ListedTable.conjuncts(bound).size(), constraint)));
+                                index.oid(), ListedTable.conjuncts(bound).size(), constraint));
+        changes.put(unfinished == null ? table : table.compatibleWith(before));
+        return unfinished;
     }
 
     /// ADD PRIMARY KEY or UNIQUE on a partition.
@@ -153,6 +162,7 @@ public final class PartitionIndexes {
         create(
                 (TableStatement.CreateIndex) Parser.parseStatement(sql),
                 part,
+                false,
                 key.primary()
                         ? PartitionIndex.Constraint.PRIMARY_KEY
                         : PartitionIndex.Constraint.UNIQUE);

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.ErrorObject;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -272,7 +273,10 @@ final class RowWriter {
     private void removeEntry(IndexDescriptor index, IndexEntry entry, ByteSlice rowKey) {
         if (index.isBeingBuilt()) {
             ByteSlice stored =
-                    transaction.lock(List.of(entry.key()), WaitPolicy.WAIT).getFirst().value();
+                    transaction
+                            .lock(List.of(entry.key()), RowLock.UPDATE, WaitPolicy.WAIT)
+                            .getFirst()
+                            .value();
             if (stored != null && !rows.rowKeyOf(index, entry.key(), stored).equals(rowKey)) {
                 return;
             }

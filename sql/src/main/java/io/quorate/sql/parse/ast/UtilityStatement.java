@@ -119,7 +119,7 @@ public sealed interface UtilityStatement extends Statement {
     /// REINDEX and CLUSTER.
     ///
     /// @param name null for all
-    record Rebuild(String command, @Nullable QualifiedName name, int position)
+    record Rebuild(String command, boolean concurrently, @Nullable QualifiedName name, int position)
             implements UtilityStatement {}
 
     /// ADMIN CHECK TABLE.

@@ -14,7 +14,6 @@ import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.ddl.lease.SchemaWaiter;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -151,11 +150,11 @@ public final class Logins {
     private void store(Initial wanted) {
         if (wanted.replaces || !superuserHasPassword()) {
             ScramVerifier verifier = ScramVerifier.of(wanted.password, env.random());
-            schemas.changeAlone(
-                    new SchemaWaiter(null, 0),
-                    change -> {
+            schemas.inBackground(publisher ->
+                    publisher.publish(change -> {
                         // Another node may have been first.
-                        RoleDescriptor superuser = RoleDirectory.superuser(change.open());
+                        RoleDescriptor superuser =
+                                RoleDirectory.superuser(change.working().schema(Catalog.SHARED));
                         if (wanted.replaces || superuser.password() == null) {
                             change.put(
                                     superuser
@@ -165,7 +164,7 @@ public final class Logins {
                                                     null)
                                             .withPassword(verifier));
                         }
-                    });
+                    }));
         }
         ScramVerifier stored = RoleDirectory.superuser(roles()).password();
         if (stored != null && !stored.matches(wanted.password)) {

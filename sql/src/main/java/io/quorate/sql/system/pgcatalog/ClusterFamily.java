@@ -4,8 +4,10 @@ import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.catalog.AvailableExtension;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
@@ -42,6 +44,7 @@ public final class ClusterFamily {
         contents.ofSession(PG_CATALOG, "pg_prepared_statements", ClusterFamily::preparedStatements);
         contents.ofSession(PG_CATALOG, "pg_cursors", ClusterFamily::cursors);
         contents.ofSession(PG_CATALOG, "pg_stat_activity", ClusterFamily::sessions);
+        contents.ofSession(PG_CATALOG, "pg_stat_progress_create_index", ClusterFamily::indexBuilds);
     }
 
     private void namespaces(Schema schema, RowSet rows) {
@@ -186,6 +189,41 @@ public final class ClusterFamily {
             }
             if (session.state() != SessionActivity.State.ACTIVE) {
                 row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
+            }
+        }
+    }
+
+    /// Rows are counted as tuples; there are no blocks.
+    private static void indexBuilds(SystemContext context, RowSet rows) {
+        Catalog catalog = context.schema().catalog();
+        for (SessionActivity session : context.sessions().get()) {
+            IndexProgress progress = session.progress();
+            DatabaseDescriptor database =
+                    progress == null
+                            ? null
+                            : catalog.database(
+                                    catalog.databaseOfTable(progress.table(), Catalog.SHARED));
+            if (progress != null && database != null) {
+                RowSet.Row row =
+                        rows.row()
+                                .set("pid", session.processId())
+                                .set("datid", database.oid())
+                                .set("datname", database.name())
+                                .set("relid", progress.table())
+                                .set("index_relid", progress.index())
+                                .set("command", progress.command())
+                                .set("phase", progress.phase())
+                                .set("tuples_total", progress.rowsTotal())
+                                .set("tuples_done", progress.rowsDone());
+                List.of(
+                                "lockers_total",
+                                "lockers_done",
+                                "current_locker_pid",
+                                "blocks_total",
+                                "blocks_done",
+                                "partitions_total",
+                                "partitions_done")
+                        .forEach(column -> row.set(column, 0L));
             }
         }
     }

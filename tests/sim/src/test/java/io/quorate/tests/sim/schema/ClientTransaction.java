@@ -25,7 +25,7 @@ final class ClientTransaction {
 
     private static final Set<String> ABORTS = Set.of("40001", "40P01", "57P03", "72000");
     private static final Set<String> VIOLATIONS = Set.of("23503", "23505");
-    private static final Set<String> NAME_CONFLICTS = Set.of("42710", "42P07");
+    private static final Set<String> NAME_CONFLICTS = Set.of("42710", "42P07", "55000");
 
     private final int client;
     private final Env env;
@@ -192,6 +192,11 @@ final class ClientTransaction {
                         "ALTER TABLE @ DROP COLUMN IF EXISTS x",
                         "ALTER TABLE @ ADD CONSTRAINT @_fk FOREIGN KEY (v) REFERENCES a",
                         "ALTER TABLE @ DROP CONSTRAINT IF EXISTS @_fk",
+                        "CREATE INDEX CONCURRENTLY IF NOT EXISTS @_v ON @ (v)",
+                        "DROP INDEX CONCURRENTLY IF EXISTS @_v",
+                        "ALTER TABLE @ ADD CONSTRAINT @_ok CHECK (v >= 0) NOT VALID, VALIDATE CONSTRAINT @_ok",
+                        "ALTER TABLE @ DROP CONSTRAINT IF EXISTS @_ok",
+                        "ALTER TABLE @ DROP CONSTRAINT @_pkey CASCADE, ADD PRIMARY KEY (id)",
                         "REINDEX TABLE @",
                         "ANALYZE @",
                         "ALTER TABLE @ SPLIT AT (" + random.nextInt(CLIENTS * KEYS) + ")");

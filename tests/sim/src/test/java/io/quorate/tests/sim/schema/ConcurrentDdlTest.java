@@ -44,7 +44,9 @@ class ConcurrentDdlTest {
     @Test
     void aSavepointDoesNotReviveWritesToARewrittenTable() {
         a.run("BEGIN; INSERT INTO t VALUES (5, 10); SAVEPOINT s");
+        cluster.machine(1).pause();
         b.run("ALTER TABLE t ALTER v TYPE text");
+        cluster.machine(1).resume();
         assertThat(a.query("TRUNCATE u")).isEqualTo("ERROR 40001");
         assertThat(a.query("ROLLBACK TO s; SELECT * FROM t")).isEqualTo("ERROR 40001");
         assertThat(a.query("ROLLBACK TO s; COMMIT")).isEqualTo("ERROR 40001");

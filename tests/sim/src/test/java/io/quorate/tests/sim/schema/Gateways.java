@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class Gateways {
     private static final long POLL_NANOS = 200_000_000L;
 
-    private static final long LEASE_EXPIRED_NANOS = 27_000_000_000L;
+    private static final long LEASE_EXPIRED_NANOS = 7_000_000_000L;
 
     private final SimWorld world;
     private final Engines engines = new Engines();

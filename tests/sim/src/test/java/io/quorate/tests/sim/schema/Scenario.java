@@ -74,9 +74,11 @@ final class Scenario implements AutoCloseable {
 
     /// The result of statements that must not have to wait for a schema lease to expire.
     String promptly(Promise<String> result) {
-        assertThat(world.runUntil(result::isDone, Duration.ofSeconds(5)))
-                .as("finishes promptly")
-                .isTrue();
+        return within(Duration.ofSeconds(5), result);
+    }
+
+    String within(Duration limit, Promise<String> result) {
+        assertThat(world.runUntil(result::isDone, limit)).as("finishes within %s", limit).isTrue();
         return result.peek();
     }
 
@@ -96,6 +98,7 @@ final class Scenario implements AutoCloseable {
     final class Connection {
         private final Env env;
         private final SqlConversation sql;
+        private QuorateException lastError;
 
         private Connection(Env env, SqlConversation sql) {
             this.env = env;
@@ -129,6 +132,10 @@ final class Scenario implements AutoCloseable {
             return result;
         }
 
+        QuorateException lastError() {
+            return lastError;
+        }
+
         private String execute(String script) {
             try {
                 String rows = "";
@@ -137,6 +144,7 @@ final class Scenario implements AutoCloseable {
                 }
                 return rows;
             } catch (QuorateException error) {
+                lastError = error;
                 return "ERROR " + error.code().sqlState();
             }
         }

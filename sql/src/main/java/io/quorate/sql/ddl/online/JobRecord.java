@@ -1,0 +1,71 @@
+package io.quorate.sql.ddl.online;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/// The stored progress of an index build, under `mj` and the index's oid.
+///
+/// @param replaces the oid of the index that REINDEX exchanges it for; 0 for a new index
+/// @param nextKey rows below this key have their entries; empty at the start
+record JobRecord(long replaces, ByteSlice nextKey, long rowsDone) {
+    private static final ByteSlice PREFIX = ByteSlice.utf8("mj");
+    private static final int FORM = 1;
+
+    static JobRecord begun(long replaces) {
+        return new JobRecord(replaces, ByteSlice.EMPTY, 0);
+    }
+
+    /// A build without a record starts from the first row.
+    static JobRecord read(Transaction transaction, long index) {
+        ByteSlice value = transaction.get(key(index));
+        if (value == null) {
+            return begun(0);
+        }
+        ByteReader in = new ByteReader(value);
+        int form = in.getByte();
+        if (form != FORM) {
+            throw new CorruptBytes("an index build in the unknown form " + form);
+        }
+        JobRecord record = new JobRecord(in.getVarLong(), in.getBytes(), in.getVarLong());
+        in.expectEnd();
+        return record;
+    }
+
+    void write(Transaction transaction, long index) {
+        ByteWriter out = new ByteWriter();
+        out.putByte(FORM);
+        out.putVarLong(replaces);
+        out.putBytes(nextKey);
+        out.putVarLong(rowsDone);
+        transaction.put(key(index), out.toSlice());
+    }
+
+    /// Deletes the records of the indexes that are not being built.
+    static void deleteUnless(Transaction transaction, LongPredicate isBeingBuilt) {
+        List<ByteSlice> keys = new ArrayList<>();
+        try (Transaction.RowCursor rows = transaction.scan(KeyRange.prefix(PREFIX), false, 0)) {
+            for (KeyValue row = rows.next(); row != null; row = rows.next()) {
+                if (!isBeingBuilt.test(
+                        new ByteReader(row.key().slice(PREFIX.length())).getLong())) {
+                    keys.add(row.key());
+                }
+            }
+        }
+        keys.forEach(transaction::delete);
+    }
+
+    private static ByteSlice key(long index) {
+        ByteWriter out = new ByteWriter(16);
+        out.putRaw(PREFIX);
+        out.putLong(index);
+        return out.toSlice();
+    }
+}

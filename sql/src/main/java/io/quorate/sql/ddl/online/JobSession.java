@@ -1,0 +1,13 @@
+package io.quorate.sql.ddl.online;
+
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
+import java.util.function.Supplier;
+
+/// A session outside a transaction block, which can run a statement as several transactions.
+public interface JobSession extends DdlSession {
+    /// Runs a step as a DDL statement and commits it; rolls it back if it throws.
+    <T> T commitStep(Supplier<T> step);
+
+    SchemaPublisher publisher();
+}

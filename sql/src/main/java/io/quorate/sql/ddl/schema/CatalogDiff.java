@@ -1,0 +1,344 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.PartitionIndex;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.stored.Dependencies.Target;
+import io.quorate.sql.type.SqlType;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Computes the [Footprint] of the step from one catalog to another. Each kind of object states here
+/// which names it takes and what it depends on.
+final class CatalogDiff {
+    static final String TABLE = "table";
+
+    private static final String ROLE = "role";
+
+    /// Objects with lower oids are built in and never change.
+    private static final long USER_OIDS = 16_384;
+
+    private final Catalog before;
+    private final Catalog after;
+    private final BiPredicate<Object, Object> same;
+    private final Footprint footprint = new Footprint();
+    private long scope = Catalog.SHARED;
+
+    /// What one descriptor means to other objects.
+    ///
+    /// @param names that no other object may have
+    /// @param oids of itself and its parts, which others may depend on
+    /// @param shape what dependents rely on, beyond the existence of `oids`
+    /// @param needs resources other than objects that it depends on
+    private record Traits(
+            Set<String> names,
+            Set<Long> oids,
+            Object shape,
+            Set<Target> targets,
+            Set<String> needs) {
+        Traits(Object shape) {
+            this(new HashSet<>(), new HashSet<>(), shape, new HashSet<>(), new HashSet<>());
+        }
+    }
+
+    private CatalogDiff(Catalog before, Catalog after, BiPredicate<Object, Object> same) {
+        this.before = before;
+        this.after = after;
+        this.same = same;
+    }
+
+    /// Of a transaction's own statement: every descriptor that it replaced counts.
+    static Footprint ofOwn(Catalog before, Catalog after) {
+        return new CatalogDiff(before, after, CatalogDiff::isIdentical).compute();
+    }
+
+    /// Of committed changes. Statistics and write blocks do not count.
+    static Footprint ofCommitted(Catalog before, Catalog after) {
+        return new CatalogDiff(before, after, CatalogDiff::isEquivalent).compute();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An equal descriptor is written all the same.
+    private static boolean isIdentical(Object one, Object other) {
+        return one == other;
+    }
+
+    private static boolean isEquivalent(Object one, Object other) {
+        return isIdentical(one, other) || definition(one).equals(definition(other));
+    }
+
+    private static Object definition(Object descriptor) {
+        return descriptor instanceof TableDescriptor table
+                ? table.withStatistics(null).withBlockedIn(0)
+                : descriptor;
+    }
+
+    private Footprint compute() {
+        compare("database", databases(before), databases(after), this::database);
+        compareScope();
+        for (DatabaseDescriptor database : after.databases()) {
+            scope = database.oid();
+            compareScope();
+        }
+        footprint.shared().removeAll(footprint.exclusive());
+        return footprint;
+    }
+
+    private static Map<Long, DatabaseDescriptor> databases(Catalog catalog) {
+        return catalog.databases().stream()
+                .collect(Collectors.toMap(DatabaseDescriptor::oid, Function.identity()));
+    }
+
+    private void compareScope() {
+        SchemaObjects old = before.objects(scope);
+        SchemaObjects now = after.objects(scope);
+        if (isIdentical(old, now)) {
+            return;
+        }
+        if (scope != Catalog.SHARED && before.database(scope) == null) {
+            // Nobody else can reach the objects of a new database, but their roles.
+            now.rights().forEach((object, rights) -> note(new Traits(""), rights(object, rights)));
+            return;
+        }
+        // The built-in schema has a descriptor only once it is renamed or dropped.
+        if (!Objects.equals(
+                old.namespaces().get(Schema.PUBLIC_OID), now.namespaces().get(Schema.PUBLIC_OID))) {
+            footprint.exclusive().add(schemaName(Schema.PUBLIC));
+        }
+        compare("schema", old.namespaces(), now.namespaces(), this::namespace);
+        compare("type", old.types(), now.types(), this::type);
+        compare(TABLE, old.tables(), now.tables(), this::table);
+        compare("sequence", old.sequences(), now.sequences(), this::sequence);
+        compare("view", old.views(), now.views(), this::view);
+        compare("comment", old.comments(), now.comments(), (target, _) -> comment(target));
+        compare(ROLE, old.roles(), now.roles(), this::role);
+        compare("privileges", old.rights(), now.rights(), this::rights);
+    }
+
+    private interface Kind<K, V> {
+        Traits traits(K key, V descriptor);
+    }
+
+    private <K extends Comparable<K>, V> void compare(
+            String name, Map<K, V> old, Map<K, V> now, Kind<K, V> kind) {
+        Map<K, V> all = new TreeMap<>(old);
+        all.putAll(now);
+        for (K key : all.keySet()) {
+            V was = old.get(key);
+            V is = now.get(key);
+            if (was == null || is == null || !same.test(was, is)) {
+                footprint.exclusive().add(Footprint.row(name, scope, key));
+                if (scope != Catalog.SHARED) {
+                    footprint.shared().add(Footprint.object(scope));
+                }
+                note(
+                        was == null ? new Traits("") : kind.traits(key, was),
+                        is == null ? new Traits("") : kind.traits(key, is));
+            }
+        }
+    }
+
+    /// Dependencies that existed before are visible to every other change, so only new ones count.
+    private void note(Traits was, Traits is) {
+        for (long oid : was.oids()) {
+            if (!is.oids().contains(oid) || !was.shape().equals(is.shape())) {
+                footprint.exclusive().add(Footprint.object(oid));
+            }
+        }
+        footprint.exclusive().addAll(without(is.names(), was.names()));
+        footprint.exclusive().addAll(without(was.names(), is.names()));
+        footprint.shared().addAll(without(is.needs(), was.needs()));
+        for (Target target : without(is.targets(), was.targets())) {
+            if (target.oid() >= USER_OIDS || before.database(target.oid()) != null) {
+                footprint.shared().add(Footprint.object(target.oid()));
+            }
+            if (before.table(target.oid()) != null) {
+                footprint.tables().add(target.oid());
+            }
+        }
+    }
+
+    private static <T> Set<T> without(Set<T> all, Set<T> others) {
+        Set<T> rest = new HashSet<>(all);
+        rest.removeAll(others);
+        return rest;
+    }
+
+    private Traits database(long oid, DatabaseDescriptor database) {
+        Traits traits = new Traits("");
+        traits.oids().add(oid);
+        traits.names().add("database name " + database.name());
+        database.extensions().forEach(each -> depend(traits, each.namespace()));
+        return traits;
+    }
+
+    private Traits role(long oid, RoleDescriptor role) {
+        Traits traits = new Traits("");
+        traits.oids().add(oid);
+        traits.names().add("role name " + role.name());
+        role.settings().keySet().forEach(database -> depend(traits, database));
+        for (RoleDescriptor.DefaultRights defaults : role.defaultRights()) {
+            depend(traits, defaults.database());
+            depend(traits, defaults.namespace());
+            defaults.grants().forEach(grant -> depend(traits, grant.grantee()));
+        }
+        // On the whole row, so that two new memberships cannot form a cycle.
+        role.memberships()
+                .forEach(each ->
+                        traits.needs().add(Footprint.row(ROLE, Catalog.SHARED, each.role())));
+        return traits;
+    }
+
+    private Traits rights(long object, RightsDescriptor rights) {
+        Traits traits = new Traits("");
+        depend(traits, object);
+        depend(traits, rights.owner());
+        if (rights.grants() != null) {
+            for (RightsDescriptor.Grant grant : rights.grants()) {
+                depend(traits, grant.grantee());
+                depend(traits, grant.grantor());
+            }
+        }
+        return traits;
+    }
+
+    private static Traits comment(CommentTarget target) {
+        Traits traits = new Traits("");
+        depend(traits, target.objectOid());
+        return traits;
+    }
+
+    private Traits namespace(long oid, NamespaceDescriptor namespace) {
+        Traits traits = new Traits("");
+        traits.oids().add(oid);
+        traits.names().add(schemaName(namespace.name()));
+        return traits;
+    }
+
+    private Traits type(long oid, TypeDescriptor type) {
+        Traits traits = new Traits(type);
+        add(traits, oid, type.schema(), type.name());
+        depend(traits, type.type());
+        switch (type) {
+            case TypeDescriptor.DomainType domain -> {
+                depend(traits, domain.defaultSql());
+                domain.checks().forEach(check -> add(traits, check));
+            }
+            case TypeDescriptor.CompositeType composite ->
+                    traits.oids().add(composite.relationOid());
+            case TypeDescriptor.EnumType _ -> {}
+        }
+        return traits;
+    }
+
+    private Traits sequence(long oid, SequenceDescriptor sequence) {
+        Traits traits = new Traits(sequence);
+        add(traits, oid, sequence.schema(), sequence.name());
+        depend(traits, sequence.ownerTable());
+        return traits;
+    }
+
+    private Traits view(long oid, ViewDescriptor view) {
+        Traits traits = new Traits(view);
+        add(traits, oid, view.schema(), view.name());
+        view.columns().forEach(column -> depend(traits, column.type()));
+        traits.targets().addAll(Dependencies.of(view.query(), after.schema(scope)));
+        return traits;
+    }
+
+    /// New indexes and constraints leave the shape alone.
+    private Traits table(long oid, TableDescriptor table) {
+        Traits traits =
+                new Traits(
+                        List.of(
+                                table.schema(),
+                                table.name(),
+                                table.visibleColumns(),
+                                table.primary().oid()));
+        add(traits, oid, table.schema(), table.name());
+        table.indexes().stream()
+                .filter(index -> !index.columnIds().isEmpty())
+                .forEach(index -> add(traits, index.oid(), table.schema(), index.name()));
+        table.checks().forEach(check -> add(traits, check));
+        table.foreignKeys()
+                .forEach(key -> {
+                    traits.oids().add(key.oid());
+                    depend(traits, key.referencedTable());
+                    depend(traits, key.referencedIndex());
+                });
+        for (ColumnDescriptor column : table.columns()) {
+            depend(traits, column.type());
+            depend(traits, column.domain());
+            depend(traits, column.defaultSql());
+        }
+        for (TablePart part : TablePart.of(table)) {
+            add(traits, part.oid(), part.schema(), part.name());
+            for (PartitionIndex index : part.partition().indexes()) {
+                if (index instanceof PartitionIndex.Inherited named) {
+                    add(traits, named.oid(), part.schema(), named.name());
+                }
+            }
+        }
+        if (table.partitioning() != null) {
+            table.partitioning().allKeys().forEach(key -> depend(traits, key));
+        }
+        if (table.query() != null) {
+            traits.targets()
+                    .addAll(Dependencies.of(table.query().definition(), after.schema(scope)));
+        }
+        return traits;
+    }
+
+    /// Relations, indexes and types share one space of names.
+    private void add(Traits traits, long oid, String schema, String name) {
+        traits.oids().add(oid);
+        traits.names().add(Footprint.row("name", scope, schema + "." + name));
+        traits.needs().add(schemaName(schema));
+    }
+
+    private void add(Traits traits, CheckDescriptor check) {
+        traits.oids().add(check.oid());
+        depend(traits, check.expressionSql());
+    }
+
+    private String schemaName(String name) {
+        return Footprint.row("schema name", scope, name);
+    }
+
+    private static void depend(Traits traits, long oid) {
+        traits.targets().add(new Target(oid, 0));
+    }
+
+    private static void depend(Traits traits, SqlType type) {
+        SqlType itself = Objects.requireNonNullElse(type.element(), type);
+        depend(traits, itself.oid());
+        itself.fields().forEach(field -> depend(traits, field.type()));
+    }
+
+    private void depend(Traits traits, @Nullable String expression) {
+        if (expression != null) {
+            traits.targets().addAll(Dependencies.of(expression, after.schema(scope)));
+        }
+    }
+}

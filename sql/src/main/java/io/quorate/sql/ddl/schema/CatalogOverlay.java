@@ -1,0 +1,121 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.CatalogEdits;
+import io.quorate.sql.catalog.store.CatalogStore;
+import io.quorate.sql.catalog.store.CatalogWriter;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// Uncommitted changes on top of a committed catalog, which can be exchanged for a newer one.
+public final class CatalogOverlay {
+    private final CatalogStore store;
+    private final CatalogEdits edits = new CatalogEdits();
+    private Catalog base;
+    private Catalog working;
+
+    CatalogOverlay(CatalogStore store, Catalog base) {
+        this.store = store;
+        this.base = base;
+        this.working = base;
+    }
+
+    Catalog base() {
+        return base;
+    }
+
+    /// The base with the changes, under the base's version.
+    public Catalog working() {
+        return working;
+    }
+
+    boolean isEmpty() {
+        return edits.size() == 0;
+    }
+
+    long bytes() {
+        return edits.bytes();
+    }
+
+    /// Whether the changes create, replace or remove the table.
+    @SuppressWarnings("ReferenceEquality") // Untouched descriptors are shared with the base.
+    boolean hasTable(long oid) {
+        return working.table(oid) != base.table(oid);
+    }
+
+    /// Replaces a table that exists.
+    public void put(TableDescriptor table) {
+        change(
+                working.databaseOfTable(table.oid(), Catalog.SHARED),
+                out -> out.put(table),
+                objects -> objects.with(table));
+    }
+
+    public void put(RoleDescriptor role) {
+        change(Catalog.SHARED, out -> out.put(role), objects -> objects.with(role));
+    }
+
+    /// Changes the objects of one scope, and removes the comments and rights that lose their object.
+    void change(long scope, Consumer<CatalogWriter> write, UnaryOperator<SchemaObjects> change) {
+        SchemaObjects objects = change.apply(working.objects(scope));
+        // A row without a footprint could overwrite a concurrent change.
+        if (objects.equals(working.objects(scope))) {
+            return;
+        }
+        CatalogWriter out = edits.writer(scope);
+        write.accept(out);
+        working =
+                working.with(
+                        scope, scope == Catalog.SHARED ? objects : withoutOrphans(objects, out));
+    }
+
+    /// Changes the list of databases.
+    void changeDatabases(Consumer<CatalogWriter> write, Catalog changed) {
+        write.accept(edits.writer(Catalog.SHARED));
+        working = changed;
+    }
+
+    private static SchemaObjects withoutOrphans(SchemaObjects objects, CatalogWriter out) {
+        SchemaObjects kept = objects;
+        for (CommentTarget orphan : objects.orphanedComments()) {
+            out.removeComment(orphan);
+            kept = kept.withoutComment(orphan);
+        }
+        for (long orphan : objects.orphanedRights()) {
+            out.removeRights(orphan);
+            kept = kept.withoutRights(orphan);
+        }
+        return kept;
+    }
+
+    int mark() {
+        return edits.size();
+    }
+
+    void rollbackTo(int mark) {
+        if (mark < edits.size()) {
+            edits.truncate(mark);
+            rebase(base);
+        }
+    }
+
+    /// The caller has made sure that the changes since the old base do not conflict with these.
+    void rebase(Catalog newer) {
+        base = newer;
+        working = isEmpty() ? newer : store.apply(edits, newer);
+    }
+
+    /// Writes the changes as the version after the base, and returns that version.
+    ///
+    /// @param readAt when the base was the newest version
+    Catalog writeTo(Transaction transaction, Timestamp readAt) {
+        edits.writeTo(transaction, base.version() + 1, readAt);
+        return working.withVersion(base.version() + 1);
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.sql.ddl.schema;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.lock.SessionLocks;
+import io.quorate.sql.lock.SessionLocks.Scope;
+import io.quorate.sql.lock.model.LockTag;
+import io.quorate.sql.lock.model.TableLockMode;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Commits schema versions for one session or background task, one after the other in the cluster.
+///
+/// The version lock is held from reading the newest version to committing the next. It only spares
+/// conflicts: of two commits that follow the same version, one fails on the version's row.
+public final class SchemaPublisher {
+    private static final LockTag VERSION = LockTag.object("schema version");
+
+    /// Other commits and idle nodes need a moment, which a short lock_timeout must not count.
+    private static final long WAIT_NANOS_MIN = 1_000_000_000L;
+
+    private final SchemaManager manager;
+    private final SessionLocks locks;
+    private final LongSupplier lockTimeoutMillis;
+
+    /// @param lockTimeoutMillis gives 0 for no limit
+    public SchemaPublisher(
+            SchemaManager manager, SessionLocks locks, LongSupplier lockTimeoutMillis) {
+        this.manager = manager;
+        this.locks = locks;
+        this.lockTimeoutMillis = lockTimeoutMillis;
+    }
+
+    public SessionLocks locks() {
+        return locks;
+    }
+
+    /// Changes the newest catalog in a transaction of its own, and returns once all nodes work with the
+    /// result. The change takes no locks on objects.
+    public Catalog publish(Consumer<CatalogOverlay> change) {
+        Catalog result = commit(change);
+        awaitEveryoneAt(result.version());
+        return result;
+    }
+
+    /// Forbids writes to tables on all nodes. The caller holds locks that keep their writers out.
+    ///
+    /// @param blocks the caller's blocks, as the version that set each; updated also if this fails
+    Catalog block(Set<Long> tables, Map<Long, Long> blocks) {
+        return publish(change -> {
+            long version = change.base().version() + 1;
+            for (long oid : tables) {
+                TableDescriptor table = change.base().table(oid);
+                if (table != null && !isOneOf(blocks, table)) {
+                    blocks.put(oid, version);
+                    change.put(table.withBlockedIn(version));
+                }
+            }
+        });
+    }
+
+    /// Lifts those of the blocks that still exist. Does not wait for other nodes.
+    ///
+    /// @param blocks by table, the version that set each
+    public void unblock(Map<Long, Long> blocks) {
+        Catalog newest = manager.reload();
+        if (blocks.keySet().stream()
+                .map(newest::table)
+                .noneMatch(table -> table != null && isOneOf(blocks, table))) {
+            return;
+        }
+        commit(change -> {
+            for (long oid : blocks.keySet()) {
+                TableDescriptor table = change.base().table(oid);
+                if (table != null && isOneOf(blocks, table)) {
+                    change.put(table.withBlockedIn(0));
+                }
+            }
+        });
+    }
+
+    static boolean isOneOf(Map<Long, Long> blocks, TableDescriptor table) {
+        return table.writesBlocked() && table.blockedIn() == blocks.getOrDefault(table.oid(), 0L);
+    }
+
+    private Catalog commit(Consumer<CatalogOverlay> change) {
+        lockVersion();
+        Transaction transaction = manager.beginOptimistic();
+        try {
+            CatalogOverlay overlay =
+                    new CatalogOverlay(manager.store(), manager.catalogAt(transaction));
+            change.accept(overlay);
+            if (overlay.isEmpty()) {
+                return overlay.base();
+            }
+            awaitEveryoneAt(overlay.base().version());
+            Catalog result = overlay.writeTo(transaction, transaction.readTimestamp());
+            transaction.commit(Timestamp.MAX);
+            manager.spread(result);
+            return result;
+        } catch (QuorateException failed) {
+            // The client's own transaction is not in doubt, whatever became of this one.
+            throw failed.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
+                    ? new QuorateException(
+                            ErrorCode.SERIALIZATION_FAILURE,
+                            "the catalog did not answer during a schema change",
+                            failed)
+                    : failed;
+        } finally {
+            transaction.rollback();
+            unlockVersion();
+        }
+    }
+
+    void lockVersion() {
+        long began = manager.env().clock().nanos();
+        while (true) {
+            try {
+                locks.lock(VERSION, TableLockMode.EXCLUSIVE, Scope.SESSION);
+                return;
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.LOCK_NOT_AVAILABLE
+                        || manager.env().clock().nanos() - began > WAIT_NANOS_MIN) {
+                    throw error;
+                }
+            }
+            Cancellation.check();
+        }
+    }
+
+    /// Does nothing if the lock is not held.
+    void unlockVersion() {
+        locks.unlock(VERSION, TableLockMode.EXCLUSIVE);
+    }
+
+    void awaitEveryoneAt(long version) {
+        long millis = lockTimeoutMillis.getAsLong();
+        manager.awaitEveryoneAt(
+                version,
+                millis == 0 ? Long.MAX_VALUE : Math.max(WAIT_NANOS_MIN, millis * 1_000_000));
+    }
+}

@@ -1,0 +1,192 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.sim.FaultKind;
+import io.quorate.sim.FaultPlan;
+import io.quorate.sim.Faults;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.HaltJudge;
+import io.quorate.tests.sim.SqlConversation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/// One client builds, rebuilds and drops indexes concurrently while others write to the table, regions
+/// split, and nodes die or freeze. After each job, whichever node ends it, all indexes must match the
+/// table. Without faults, writers at READ COMMITTED must neither fail nor wait long.
+final class IndexBuildRun {
+    private static final int WRITERS = 3;
+    private static final int KEYS = 40;
+    private static final int JOBS_MIN = 5;
+    private static final long WRITE_NANOS_MAX = 1_000_000_000L;
+
+    private static final List<String> INDEXES =
+            List.of(
+                    "INDEX CONCURRENTLY plain ON t (v)",
+                    "UNIQUE INDEX CONCURRENTLY uniq ON t (u) INCLUDE (v)",
+                    "INDEX CONCURRENTLY expr ON t ((v % 5) DESC, u)",
+                    "UNIQUE INDEX CONCURRENTLY part ON t (u) WHERE v < 10");
+
+    /// A job ends with a duplicate, or with what a node that took it over ran into.
+    private static final Set<String> JOB_ERRORS = Set.of("23505", "55000", "08007");
+
+    private final SimWorld world;
+    private final Gateways gateways;
+    private final boolean hasFaults;
+    private boolean isOver;
+    private int finishedWriters;
+    private int commits;
+
+    private IndexBuildRun(SimWorld world, boolean hasFaults) {
+        this.world = world;
+        this.gateways = new Gateways(world);
+        this.hasFaults = hasFaults;
+    }
+
+    static void run(long seed) {
+        try (SimWorld world = new SimWorld(seed)) {
+            new IndexBuildRun(world, seed % 4 != 1).run();
+        }
+    }
+
+    private void run() {
+        SimRandom random = world.random("run");
+        world.run(
+                world.env(),
+                () -> {
+                    execute(random, "CREATE TABLE t (id int PRIMARY KEY, u int, v int)");
+                    execute(
+                            random,
+                            "INSERT INTO t SELECT i, i, i % 20 FROM generate_series(0, "
+                                    + KEYS
+                                    + ", 2) i");
+                });
+        Duration length = Duration.ofSeconds(hasFaults ? 15 : 3);
+        FaultPlan plan =
+                hasFaults
+                        ? new FaultPlan(
+                                List.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION),
+                                Duration.ofSeconds(1),
+                                Duration.ofSeconds(3),
+                                length)
+                        : FaultPlan.quiet(length);
+        Faults faults = new Faults(world, Cluster.NODES, plan);
+        faults.start();
+        for (int i = 0; i < WRITERS; i++) {
+            SimRandom own = world.random("writer " + i);
+            world.env().tasks().start("writer " + i, () -> write(own));
+        }
+        world.env().tasks().start("indexer", () -> changeIndexes(random, faults));
+        boolean ended = world.runUntil(() -> finishedWriters == WRITERS, Duration.ofMinutes(6));
+        HaltJudge.judge(world, plan);
+        assertThat(ended).as("every job ends after %s", plan).isTrue();
+        assertThat(commits).isPositive();
+        world.run(world.env(), () -> execute(random, "ADMIN CHECK TABLE t"));
+    }
+
+    private void changeIndexes(SimRandom random, Faults faults) {
+        for (int jobs = 0; jobs < JOBS_MIN || !faults.over(); jobs++) {
+            String definition = INDEXES.get(random.nextInt(INDEXES.size()));
+            String name = definition.replaceAll(".*CONCURRENTLY (\\w+) .*", "$1");
+            boolean exists =
+                    !execute(random, "SELECT FROM pg_class WHERE relname = '" + name + "'")
+                            .isEmpty();
+            String statement =
+                    !exists
+                            ? "CREATE " + definition
+                            : (random.chance(0.3) ? "REINDEX" : "DROP")
+                                    + " INDEX CONCURRENTLY "
+                                    + name;
+            gateways.call(random, (_, sql) -> attempt(sql, JOB_ERRORS, statement));
+            while (!execute(random, "SELECT FROM pg_index WHERE NOT indisvalid").isEmpty()) {
+                world.env().tasks().sleepNanos(300_000_000);
+            }
+            execute(random, "ADMIN CHECK TABLE t");
+            if (random.chance(0.15)) {
+                execute(random, "ALTER TABLE t SPLIT AT RANDOM 1");
+            }
+        }
+        isOver = true;
+    }
+
+    private void write(SimRandom random) {
+        while (!isOver) {
+            world.env().tasks().sleepNanos(random.between(1, 30_000_000));
+            gateways.call(random, (_, sql) -> transact(sql, random));
+        }
+        finishedWriters++;
+    }
+
+    private boolean transact(SqlConversation sql, SimRandom random) {
+        boolean keepsSnapshot = random.chance(0.2);
+        String change = change(random);
+        String[] statements =
+                keepsSnapshot
+                        ? new String[] {
+                            "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                            change,
+                            change(random),
+                            "COMMIT"
+                        }
+                        : random.chance(0.5)
+                                ? new String[] {"BEGIN", change, "COMMIT"}
+                                : new String[] {change};
+        long began = world.nowNanos();
+        boolean committed =
+                attempt(
+                        sql,
+                        keepsSnapshot
+                                ? Set.of("23505", "40P01", "40001")
+                                : Set.of("23505", "40P01"),
+                        statements);
+        commits += committed ? 1 : 0;
+        if (!hasFaults) {
+            assertThat(world.nowNanos() - began).as(change).isLessThan(WRITE_NANOS_MAX);
+        }
+        return committed;
+    }
+
+    /// Column `u` mostly equals the key, so that unique builds both succeed and fail.
+    private static String change(SimRandom random) {
+        int id = random.nextInt(KEYS);
+        int other = random.nextInt(KEYS);
+        int v = random.nextInt(20);
+        return switch (random.nextInt(7)) {
+            case 0, 1 ->
+                    "INSERT INTO t VALUES (%d, %d, %d) ON CONFLICT (id) DO UPDATE SET u = excluded.u"
+                            .formatted(id, random.chance(0.1) ? other : id, v);
+            case 2 -> "DELETE FROM t WHERE id = %d OR (u <> id AND u = %d)".formatted(id, other);
+            case 3 ->
+                    "UPDATE t SET id = %d, u = %d WHERE id = %d"
+                            .formatted(other, random.chance(0.2) ? id : other, id);
+            case 4 -> "UPDATE t SET u = NULL WHERE u <> id";
+            default -> "UPDATE t SET v = %d WHERE id = %d".formatted(v, id);
+        };
+    }
+
+    private boolean attempt(SqlConversation sql, Set<String> expected, String... statements) {
+        try {
+            for (String statement : statements) {
+                sql.execute(statement);
+            }
+            return true;
+        } catch (QuorateException error) {
+            String state = error.code().sqlState();
+            if (!expected.contains(state) && !(hasFaults && state.equals("08007"))) {
+                if (!hasFaults) {
+                    throw new AssertionError(List.of(statements) + " fails without a fault", error);
+                }
+                ClientTransaction.requireAbort(error);
+            }
+            return false;
+        }
+    }
+
+    private List<Object[]> execute(SimRandom random, String statement) {
+        return gateways.retry(random, (_, sql) -> sql.execute(statement));
+    }
+}
