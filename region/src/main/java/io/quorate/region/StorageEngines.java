@@ -3,7 +3,10 @@ package io.quorate.region;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.engine.EngineDirectory;
 import io.quorate.region.engine.RocksEngine;
+import io.quorate.region.testing.MemoryEngine;
+import io.quorate.region.testing.MemoryStorage;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /// Where a node gets its storage engine from.
 public final class StorageEngines {
@@ -20,6 +23,12 @@ public final class StorageEngines {
     /// As [#rocks], with one budget for the block cache and the memtables.
     public static StorageEngine rocksWithin(Path directory, long memoryBytes) {
         return RocksEngine.open(directory, memoryBytes);
+    }
+
+    /// For simulated nodes. Each engine that it gives begins with what the one before had flushed, as after a crash.
+    public static Supplier<StorageEngine> inMemory() {
+        MemoryStorage storage = new MemoryStorage();
+        return () -> new MemoryEngine(storage);
     }
 
     /// Before opening, on a node with peers: moves data aside in which an earlier run found corruption. True if that
