@@ -140,6 +140,7 @@ public final class StatementPrivileges {
     private void check(UtilityStatement statement) {
         switch (statement) {
             case UtilityStatement.Copy _,
+                    UtilityStatement.AsOf _,
                     UtilityStatement.Explain _,
                     UtilityStatement.Prepare _,
                     UtilityStatement.Execute _,

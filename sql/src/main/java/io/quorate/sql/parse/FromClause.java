@@ -117,7 +117,8 @@ final class FromClause {
         tokens.leave();
         if (tokens.accept("using")) {
             List<Name> columns = grammar.names.bracketedNames();
-            Name alias = tokens.accept("as") ? tokens.name() : null;
+            Name alias =
+                    !grammar.systemTimes.atClause() && tokens.accept("as") ? tokens.name() : null;
             return new Join(kind, false, left, right, null, columns, alias, null, position);
         }
         tokens.expect("on");
@@ -236,7 +237,8 @@ final class FromClause {
     }
 
     private @Nullable TableAlias alias() {
-        if (!tokens.accept("as") && !tokens.peek().isColumnName()) {
+        if (grammar.systemTimes.atClause()
+                || (!tokens.accept("as") && !tokens.peek().isColumnName())) {
             return null;
         }
         Name name = tokens.name();
@@ -267,7 +269,9 @@ final class FromClause {
             TableFunction function = new TableFunction(call, columnTypes(), position);
             return new FunctionTable(List.of(function), false, lateral, ordinality, null, position);
         }
-        boolean named = tokens.accept("as") || tokens.peek().isColumnName();
+        boolean named =
+                !grammar.systemTimes.atClause()
+                        && (tokens.accept("as") || tokens.peek().isColumnName());
         if (!named) {
             return functionTable(call, List.of(), lateral, ordinality, null, position);
         }

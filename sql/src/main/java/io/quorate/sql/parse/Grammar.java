@@ -5,6 +5,7 @@ package io.quorate.sql.parse;
 final class Grammar {
     final Tokens tokens;
     final Names names;
+    final SystemTimes systemTimes;
     final TypeNames types;
     final Expressions expressions;
     final Primaries primaries;
@@ -29,6 +30,7 @@ final class Grammar {
     Grammar(Tokens tokens) {
         this.tokens = tokens;
         names = new Names(tokens);
+        systemTimes = new SystemTimes(tokens);
         types = new TypeNames(this);
         expressions = new Expressions(this);
         primaries = new Primaries(this);

@@ -38,7 +38,7 @@ public final class Parser {
                 return statements;
             }
             int start = tokens.peek().start();
-            Statement statement = grammar.statements.statement();
+            Statement statement = grammar.systemTimes.around(grammar.statements.statement());
             if (!tokens.at(";") && !tokens.at(TokenKind.END)) {
                 throw tokens.syntaxError();
             }
@@ -50,7 +50,7 @@ public final class Parser {
     /// Exactly one statement; a semicolon behind it does no harm.
     public static Statement parseStatement(String sql) {
         Grammar grammar = new Grammar(sql);
-        Statement statement = grammar.statements.statement();
+        Statement statement = grammar.systemTimes.around(grammar.statements.statement());
         while (grammar.tokens.accept(";")) {
             grammar.tokens.forget();
         }

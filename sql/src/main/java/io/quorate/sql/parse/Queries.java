@@ -359,6 +359,7 @@ final class Queries {
         List<SelectItem> items = bare ? List.of() : selectItems();
         Query.Into into = tokens.at("into") ? into() : null;
         List<TableExpression> from = tokens.accept("from") ? grammar.from.list() : List.of();
+        grammar.systemTimes.acceptAfterFrom(position);
         Expression where = tokens.accept("where") ? grammar.expressions.expression() : null;
         Query.GroupBy groupBy = tokens.at("group", "by") ? groupBy() : null;
         Expression having = tokens.accept("having") ? grammar.expressions.expression() : null;

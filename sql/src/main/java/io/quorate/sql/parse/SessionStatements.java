@@ -6,6 +6,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.SessionStatement.SettingValue;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.SystemTime;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement.Isolation;
@@ -94,7 +95,13 @@ final class SessionStatements {
         }
         if (tokens.accept("session", "characteristics")) {
             tokens.expect("as", "transaction");
-            return new TransactionStatement.SetTransaction(true, modes(true), position);
+            Modes modes = modes(true);
+            if (modes.asOf() != null) {
+                throw Tokens.refusal(
+                        "AS OF SYSTEM TIME cannot be a default of the session",
+                        modes.asOf().position());
+            }
+            return new TransactionStatement.SetTransaction(true, modes, position);
         }
         if (tokens.at("transaction") && !isAssignment(tokens.peek(1))) {
             tokens.next();
@@ -219,12 +226,15 @@ final class SessionStatements {
         Isolation isolation = null;
         Boolean readOnly = null;
         Boolean deferrable = null;
+        SystemTime asOf = null;
         boolean more = required;
         while (more || atMode()) {
             if (tokens.accept("isolation", "level")) {
                 isolation = isolation();
             } else if (tokens.accept("read")) {
                 readOnly = tokens.expectAny("only", "write").equals("only");
+            } else if (grammar.systemTimes.atClause()) {
+                asOf = grammar.systemTimes.clause();
             } else if (tokens.accept("deferrable")) {
                 deferrable = true;
             } else {
@@ -233,11 +243,12 @@ final class SessionStatements {
             }
             more = tokens.accept(",");
         }
-        return new Modes(isolation, readOnly, deferrable);
+        return new Modes(isolation, readOnly, deferrable, asOf);
     }
 
     private boolean atMode() {
-        return tokens.atAny("isolation", "read", "deferrable", "not");
+        return tokens.atAny("isolation", "read", "deferrable", "not")
+                || grammar.systemTimes.atClause();
     }
 
     private Isolation isolation() {

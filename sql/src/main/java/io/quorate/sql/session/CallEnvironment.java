@@ -344,6 +344,10 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         if (function.equals("quorate_txn_status")) {
             return outcomeOf(String.valueOf(arguments[0]));
         }
+        if (function.equals("pg_export_snapshot")) {
+            return new Snapshots(session, services, transactions)
+                    .export(alone == null ? transactions.current() : alone);
+        }
         if (function.equals("quorate_read_lag")) {
             return new Interval(0, 0, transactions.readLagNanos() / 1_000);
         }

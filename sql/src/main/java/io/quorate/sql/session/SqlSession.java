@@ -364,6 +364,9 @@ public final class SqlSession implements Session {
             CompiledPlan plan = planUnchecked(statement, schema, declaredTypes);
             return StatementHandle.ofRows(this, statement, text, declaredTypes, plan, schema);
         }
+        if (statement instanceof UtilityStatement.AsOf asOf) {
+            return utilities.snapshots().describe(asOf, text, declaredTypes);
+        }
         return StatementHandle.ofUtility(this, statement, text, utilities.columnsOf(statement));
     }
 

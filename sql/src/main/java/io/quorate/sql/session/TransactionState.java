@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.region.api.KeyRange;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.RowTarget;
@@ -74,6 +75,12 @@ final class TransactionState {
 
     private boolean readsThePast;
 
+    /// Whether a query with AS OF SYSTEM TIME is being fetched, and so occupies the transaction.
+    private boolean refusesStatements;
+
+    /// Replaces the schema while such a query is described.
+    private @Nullable Catalog pastCatalog;
+
     /// @param bytes of this savepoint and those before it
     private record Savepoint(
             String name,
@@ -132,7 +139,17 @@ final class TransactionState {
                     ErrorCode.IN_FAILED_SQL_TRANSACTION,
                     "current transaction is aborted, commands ignored until end of transaction block");
         }
+        if (refusesStatements) {
+            throw new QuorateException(
+                    ErrorCode.ACTIVE_SQL_TRANSACTION,
+                    "a query with AS OF SYSTEM TIME must end before another statement begins");
+        }
         locks.requireHeld();
+    }
+
+    /// Until the transaction ends.
+    void refuseStatements() {
+        refusesStatements = true;
     }
 
     /// BEGIN; false if there is one already. A running implicit transaction becomes explicit.
@@ -149,6 +166,9 @@ final class TransactionState {
     /// The schema to bind the next statement against: the transaction's own changes, what a
     /// REPEATABLE READ transaction began with, or the newest.
     Schema schema() {
+        if (pastCatalog != null) {
+            return temporary.over(pastCatalog);
+        }
         SchemaTransaction own = changes;
         if (own != null && own.isOpen()) {
             return own.known();
@@ -208,6 +228,33 @@ final class TransactionState {
         } else {
             transaction = null;
             stale.transaction().rollback();
+        }
+    }
+
+    /// Begins the transaction at a snapshot whose schema is `catalog`.
+    ///
+    /// @param isPast whether it takes no table locks
+    void beginAt(Timestamp snapshot, Catalog catalog, boolean isPast) {
+        Check.that(transaction == null, "a snapshot is chosen before the first query");
+        startImplicit();
+        Transaction begun = manager.beginAt(options(false, lockMode()), snapshot);
+        begun.excludeFromValidation(CATALOG);
+        begun.setFollowerReads(
+                settings.forStatements().readConsistency() != ReadConsistency.LEADER);
+        transaction = begun;
+        locks.runs(begun);
+        guard.fixConfirmed(catalog);
+        readsThePast = isPast;
+        firstStatement = true;
+    }
+
+    /// Plans against another schema than the transaction's.
+    <T> T withCatalog(Catalog catalog, Supplier<T> planning) {
+        pastCatalog = catalog;
+        try {
+            return planning.get();
+        } finally {
+            pastCatalog = null;
         }
     }
 
@@ -535,6 +582,7 @@ final class TransactionState {
         number++;
         readLagNanos = 0;
         readsThePast = false;
+        refusesStatements = false;
         transaction = null;
         changes = null;
 

@@ -44,6 +44,7 @@ final class Utilities {
     private final Explanations explanations;
     private final CursorStatements cursors;
     private final PrepareStatements prepared;
+    private final Snapshots snapshots;
 
     Utilities(
             SqlSession session,
@@ -64,8 +65,13 @@ final class Utilities {
         nodes = new NodeStatements(services.meta(), transactions);
         copies = new CopyStatements(session, services, transactions);
         prepared = new PrepareStatements(session, schemaStatements);
+        snapshots = new Snapshots(session, services, transactions);
         explanations = new Explanations(session, services, prepared);
         cursors = new CursorStatements(session, transactions, openCursors);
+    }
+
+    Snapshots snapshots() {
+        return snapshots;
     }
 
     /// For a new statement of the session's transaction.
@@ -169,6 +175,7 @@ final class Utilities {
             case TableStatement table -> changeSchema(() -> schemaStatements.run(table));
             case ObjectStatement object -> changeSchema(() -> schemaStatements.run(object));
             case RoleStatement role -> changeSchema(() -> schemaStatements.run(role));
+            case UtilityStatement.AsOf asOf -> snapshots.run(asOf, handle, values);
             case UtilityStatement.Copy copy -> copies.run(copy);
             case UtilityStatement.Explain explain ->
                     explanations.run(explain, handle.parameters(), values);
@@ -209,6 +216,7 @@ final class Utilities {
             case TransactionStatement.Begin begin -> {
                 // First, so that a refused mode does not open a block.
                 settings.setModes(begin.modes(), false);
+                snapshots.apply(begin.modes());
                 if (!transactions.begin()) {
                     warn("25001", "there is already a transaction in progress");
                 }
@@ -243,6 +251,7 @@ final class Utilities {
             }
             case TransactionStatement.SetTransaction set -> {
                 settings.setTransaction(set);
+                snapshots.apply(set.modes());
                 yield "SET";
             }
             case TransactionStatement.SetConstraints set -> {
@@ -250,8 +259,10 @@ final class Utilities {
                 new ConstraintModes(session, transactions).set(set);
                 yield "SET CONSTRAINTS";
             }
-            case TransactionStatement.SetSnapshot snapshot ->
-                    throw unsupported("SET TRANSACTION SNAPSHOT", snapshot.position());
+            case TransactionStatement.SetSnapshot snapshot -> {
+                snapshots.adopt(snapshot.snapshot());
+                yield "SET";
+            }
             case TransactionStatement.TwoPhase twoPhase ->
                     throw unsupported("PREPARE TRANSACTION", twoPhase.position());
         };

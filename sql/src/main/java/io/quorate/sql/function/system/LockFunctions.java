@@ -10,7 +10,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Advisory locks and `pg_blocking_pids`. Each implementation serves both forms of a key.
+/// Advisory locks, `pg_blocking_pids` and `pg_export_snapshot`. One implementation serves both forms of an advisory key.
 final class LockFunctions {
     private LockFunctions() {}
 
@@ -38,6 +38,8 @@ final class LockFunctions {
                     c.locks().unlockAll();
                     return "";
                 });
+        registry.function(
+                "pg_export_snapshot", (c, a) -> c.catalog().describe("pg_export_snapshot", a));
         registry.function(
                 "pg_blocking_pids",
                 (c, a) ->

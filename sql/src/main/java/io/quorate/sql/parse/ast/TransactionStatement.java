@@ -51,8 +51,9 @@ public sealed interface TransactionStatement extends Statement {
     record Modes(
             @Nullable Isolation isolation,
             @Nullable Boolean readOnly,
-            @Nullable Boolean deferrable) {
-        public static final Modes NONE = new Modes(null, null, null);
+            @Nullable Boolean deferrable,
+            @Nullable SystemTime asOf) {
+        public static final Modes NONE = new Modes(null, null, null, null);
     }
 
     enum Isolation {

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The statements around other statements: COPY, EXPLAIN, prepared statements, cursors, upkeep.
 public sealed interface UtilityStatement extends Statement {
+    /// A query with `AS OF SYSTEM TIME`.
+    record AsOf(SystemTime time, Query query, int position) implements UtilityStatement {}
+
     /// @param source what is copied out of, or into
     /// @param options in the new spelling; the legacy one is turned into it
     /// @param where of COPY FROM; null unless written
