@@ -6,6 +6,8 @@ import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.ViewDescriptor;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -15,8 +17,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// What a bound statement needs, whoever runs it. Immutable.
+/// What a bound statement needs, whoever runs it. Thread-safe.
 public final class RequiredPrivileges {
     /// For plans that the system makes for itself.
     public static final RequiredPrivileges NONE = new RequiredPrivileges(List.of(), List.of());
@@ -36,6 +39,11 @@ public final class RequiredPrivileges {
 
     private final List<String> namespaces;
     private final List<Need> needs;
+
+    /// The last check that passed. Its answer holds as long as the catalog does.
+    private volatile @Nullable Passed passed;
+
+    private record Passed(WeakReference<Schema> schema, long role) {}
 
     /// @param by [#INVOKER] or a view
     /// @param columns empty if any will do; 0 stands for the whole relation
@@ -61,8 +69,20 @@ public final class RequiredPrivileges {
         return !namespace.equals(Schema.PG_CATALOG) || !RESTRICTED.contains(name);
     }
 
+    /// Whose privileges a view's query needs: its owner's, as a rule. A temporary view has no owner but the session.
+    public static long readerOf(ViewDescriptor view) {
+        return view.isSecurityInvoker() || Schema.isTemporary(view.schema()) ? INVOKER : view.oid();
+    }
+
     /// Throws INSUFFICIENT_PRIVILEGE. The owners of views are checked for a superuser too.
     public void check(Principal invoker) {
+        Passed last = passed;
+        if (needs.isEmpty()
+                || (last != null
+                        && last.role() == invoker.oid()
+                        && last.schema().refersTo(invoker.schema()))) {
+            return;
+        }
         if (!invoker.isSuperuser()) {
             for (String namespace : namespaces) {
                 invoker.requireOnSchema(Right.USAGE, namespace);
@@ -74,10 +94,11 @@ public final class RequiredPrivileges {
                 throw need.object().denied();
             }
         }
+        passed = new Passed(new WeakReference<>(invoker.schema()), invoker.oid());
     }
 
     /// A transaction with an old snapshot may still see a view that has been dropped with its owner's record.
-    private static Principal ownerOf(long view, Schema schema) {
+    static Principal ownerOf(long view, Schema schema) {
         return Principal.of(
                 schema,
                 schema.objects().views().containsKey(view)

@@ -226,7 +226,12 @@ public final class FromBinder {
     private Item view(ViewDescriptor view, TableExpression.TableReference reference) {
         if (withKeys) {
             Target target = new ViewTargets(binding).find(view, reference.position()).target();
-            if (target != null && !target.isBarrier()) {
+            if (target != null && target.isBarrier()) {
+                // The barrier does not hold below a lock, so the view must have nothing to hide.
+                binding.names(target.table());
+                binding.needs(Right.SELECT, target.table().oid(), -1);
+            }
+            if (target != null) {
                 return target.item(this, reference.alias(), true);
             }
             throw Errors.unsupported("locking the rows of such a view", reference.position());

@@ -7,7 +7,6 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.resolve.Functions;
@@ -134,7 +133,7 @@ public final class Binding {
 
     /// Notes that the statement, or the view being bound, needs a right. Does nothing for what is no named relation.
     ///
-    /// @param column its number; 0 for any
+    /// @param column its number; 0 for any, negative for the whole relation
     public void needs(Right right, long relation, int column) {
         privileges.need(checkedAs(), relation, right, column);
     }
@@ -155,11 +154,8 @@ public final class Binding {
                 columns);
     }
 
-    /// A view is read with its owner's privileges. A temporary one has no owner but the session.
     private long checkedAs() {
-        return view == null || view.isSecurityInvoker() || Schema.isTemporary(view.schema())
-                ? RequiredPrivileges.INVOKER
-                : view.oid();
+        return view == null ? RequiredPrivileges.INVOKER : RequiredPrivileges.readerOf(view);
     }
 
     public Functions functions() {

@@ -7,7 +7,6 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
 import io.quorate.sql.catalog.RoleDescriptor.Membership;
-import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
@@ -81,14 +80,7 @@ final class Memberships {
     private static RoleDescriptor administered(Name name, DdlSession session) {
         RoleDescriptor group = Roles.resolve(name, session);
         Principal actor = session.principal();
-        Schema schema = session.changes().open();
-        // A member of a superuser's member can SET ROLE to that superuser.
-        boolean leadsToSuperuser =
-                RoleDirectory.groups(schema, group.oid(), false).stream()
-                        .anyMatch(each -> Principal.of(schema, each).isSuperuser());
-        if (!actor.isSuperuser()
-                && (group.has(Attribute.SUPERUSER)
-                        || (leadsToSuperuser && !actor.isAdminOf(group.oid())))) {
+        if (!actor.isSuperuser() && group.has(Attribute.SUPERUSER)) {
             throw Principal.refusal("must be superuser to alter superusers");
         }
         if (!actor.has(Attribute.CREATEROLE) && !actor.isAdminOf(group.oid())) {

@@ -16,7 +16,6 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -57,9 +56,16 @@ public final class Ownership {
         }
         Schema others = committed.schema(after.databaseOid());
         for (Securable object : Securable.all(after)) {
-            if (exists(object, before)
-                    || exists(object, others)
-                    || after.rights(object.oid()) != null) {
+            if (after.rights(object.oid()) != null) {
+                continue;
+            }
+            // Without its record an object would fall to the superuser, and a view run with those
+            // privileges.
+            RightsDescriptor lost = before.rights(object.oid());
+            if (lost != null) {
+                changes.put(lost);
+            }
+            if (exists(object, before) || exists(object, others)) {
                 continue;
             }
             SequenceDescriptor sequence = after.sequence(object.oid());
@@ -120,20 +126,7 @@ public final class Ownership {
 
     /// ALTER … OWNER TO.
     public static void change(ObjectKind kind, QualifiedName name, Name owner, DdlSession session) {
-        Securable object = GrantTargets.object(kind, name, session);
-        Schema schema = session.changes().open();
-        SequenceDescriptor sequence = schema.sequence(object.oid());
-        TableDescriptor table = sequence == null ? null : schema.table(sequence.ownerTable());
-        if (table != null
-                && Roles.resolve(owner, session).oid() != Acls.owner(schema, table.oid())) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "cannot change owner of sequence \"" + object.name() + "\"")
-                    .withDetail(
-                            "Sequence \"%s\" is linked to table \"%s\"."
-                                    .formatted(object.name(), table.name()));
-        }
-        change(object.oid(), owner, session);
+        change(GrantTargets.object(kind, name, session).oid(), owner, session);
     }
 
     /// For an object of any kind.

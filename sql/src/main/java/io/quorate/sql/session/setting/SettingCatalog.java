@@ -102,6 +102,7 @@ final class SettingCatalog {
         singleValue("default_table_access_method", "heap", TEXT);
         singleValue("default_tablespace", "", TEXT);
         singleValue("default_with_oids", "off", bool());
+        singleValue("password_encryption", "scram-sha-256", TEXT);
         singleValue("quote_all_identifiers", "off", bool());
         singleValue("session_replication_role", "origin", TEXT);
         singleValue("standard_conforming_strings", "on", bool());
@@ -126,7 +127,7 @@ final class SettingCatalog {
         readOnly("lc_ctype", "C");
         readOnly("max_identifier_length", "63");
         readOnly("max_index_keys", "32");
-        readOnly("password_encryption", "scram-sha-256");
+
         readOnly("server_encoding", "UTF8");
         readOnly("server_version", "15.0");
         readOnly("server_version_num", "150000");

@@ -153,10 +153,14 @@ final class SecureClusterTest {
     }
 
     @Test
-    void aRevokeHoldsInATransactionThatHasChangedTheSchemaLocally() throws SQLException {
+    void aRevokeHoldsInATransactionThatHasChangedTheSchema() throws SQLException {
         try (Connection tess = user(1, "tess", "")) {
-            run(admin, "CREATE TABLE lent (id int); GRANT SELECT ON lent TO tess");
-            run(tess, "BEGIN; CREATE TEMP VIEW mine AS SELECT * FROM lent; SELECT * FROM mine");
+            run(
+                    admin,
+                    "CREATE TABLE lent (id int); GRANT SELECT ON lent TO tess; CREATE SCHEMA tess AUTHORIZATION tess");
+            run(
+                    tess,
+                    "BEGIN; CREATE TABLE own (id int); CREATE TEMP VIEW mine AS SELECT * FROM lent; SELECT * FROM mine");
             run(admin, "REVOKE SELECT ON lent FROM tess");
             refused("42501", () -> run(tess, "SELECT * FROM mine"));
         }
@@ -281,6 +285,9 @@ final class SecureClusterTest {
                             "ALTER NODE 3 DECOMMISSION",
                             "ALTER TABLE load SPLIT AT (1)",
                             "ALTER TABLE load SCATTER",
+                            "CREATE INDEX CONCURRENTLY ON load (secret)",
+                            "DROP INDEX CONCURRENTLY load_pkey",
+                            "REINDEX TABLE CONCURRENTLY load",
                             "ADMIN CHECK TABLE load",
                             "ADMIN UPGRADE CATALOG",
                             "SET SESSION AUTHORIZATION quorate")) {
