@@ -1,5 +1,5 @@
-# Three nodes as three containers: docker compose up
-# Then: psql -h 127.0.0.1 -p 5433 -U quorate
+# Three nodes as three containers, with TLS: QUORATE_PASSWORD='…' docker compose up
+# Then: psql -h 127.0.0.1 -p 5433 -U quorate (docs/install.md shows how to verify the certificate)
 x-node: &node
   build: .
   pull_policy: build # never start an image of older sources
@@ -9,29 +9,46 @@ x-node: &node
   environment:
     QUORATE_GC: ${QUORATE_GC:-shenandoah}
     QUORATE_LOG: ${QUORATE_LOG:-warn}
+    QUORATE_PASSWORD: ${QUORATE_PASSWORD:-}
+    QUORATE_PLAINTEXT_CLIENTS: ${QUORATE_PLAINTEXT_CLIENTS:-loopback}
   depends_on:
-    volume-owner:
+    certificates:
       condition: service_completed_successfully
 
 services:
   n1:
     <<: *node
     command: ["node", "--id", "1", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
-      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433"]
+      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+      "--certs", "/etc/quorate/certs"]
     ports: ["127.0.0.1:5433:5433"]
-    volumes: ["n1:/var/lib/quorate"]
+    volumes: ["n1:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   n2:
     <<: *node
     command: ["node", "--id", "2", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
-      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433"]
+      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+      "--certs", "/etc/quorate/certs"]
     ports: ["127.0.0.1:5434:5433"]
-    volumes: ["n2:/var/lib/quorate"]
+    volumes: ["n2:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   n3:
     <<: *node
     command: ["node", "--id", "3", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
-      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433"]
+      "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+      "--certs", "/etc/quorate/certs"]
     ports: ["127.0.0.1:5435:5433"]
-    volumes: ["n3:/var/lib/quorate"]
+    volumes: ["n3:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
+  # Makes the certificate authority once, and a new node certificate each time. The nodes cannot read the authority's key.
+  certificates:
+    build: .
+    pull_policy: build
+    network_mode: none
+    command: ["cert", "--ca", "/etc/quorate/ca", "--out", "/etc/quorate/certs", "n1", "n2", "n3"]
+    healthcheck:
+      disable: true
+    volumes: ["ca:/etc/quorate/ca", "certs:/etc/quorate/certs"]
+    depends_on:
+      volume-owner:
+        condition: service_completed_successfully
   # Hands files that belong to another user, such as root, to the image's user. Exits before the nodes start.
   volume-owner:
     build: .
@@ -40,9 +57,11 @@ services:
     entrypoint: ["chown", "-R", "10001:10001", "/volumes"]
     healthcheck:
       disable: true
-    volumes: ["n1:/volumes/n1", "n2:/volumes/n2", "n3:/volumes/n3"]
+    volumes: ["n1:/volumes/n1", "n2:/volumes/n2", "n3:/volumes/n3", "ca:/volumes/ca", "certs:/volumes/certs"]
 
 volumes:
+  ca:
+  certs:
   n1:
   n2:
   n3:

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.tools.bank.FreePorts;
 import io.quorate.tools.bank.JdbcUrls;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -22,20 +24,41 @@ import org.yaml.snakeyaml.Yaml;
 final class ComposeFileIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final String VOLUME = "/var/lib/quorate";
+    private static final String TLS_FILES = "/etc/quorate/";
+    private static final String PASSWORD = "correct-horse";
 
     @Test
-    void servicesFormACluster(@TempDir Path directory) throws IOException, SQLException {
+    void servicesFormASecureCluster(@TempDir Path directory) throws IOException, SQLException {
         assertThat(dockerfile("ENTRYPOINT (.*)")).isEqualTo("[\"/opt/quorate/bin/quorate\"]");
         Map<String, String> environment =
-                Map.of("QUORATE_HEAP", dockerfile("ENV QUORATE_HEAP=(\\S+)"));
+                Map.of(
+                        "QUORATE_HEAP",
+                        dockerfile("ENV QUORATE_HEAP=(\\S+)"),
+                        "QUORATE_PASSWORD",
+                        PASSWORD);
         Installation installation = new Installation(directory);
         List<Integer> ports = FreePorts.take(2 * NODES.size());
         List<String> urls = new ArrayList<>();
         List<Subprocess> processes = new ArrayList<>();
         try {
+            String[] cert =
+                    list("certificates", "command").stream()
+                            .map(word -> word.replace(TLS_FILES, ""))
+                            .toArray(String[]::new);
+            Subprocess.run(0, installation.quorate(Map.of(), cert));
+            String login =
+                    "&sslmode=verify-full&channelBinding=require&password="
+                            + PASSWORD
+                            + "&sslrootcert="
+                            + URLEncoder.encode(
+                                    installation
+                                            .workingDirectory
+                                            .resolve("certs/ca.crt")
+                                            .toString(),
+                                    StandardCharsets.UTF_8);
             for (String node : NODES) {
                 int pgPort = ports.get(NODES.size() + urls.size());
-                urls.add(JdbcUrls.ofLoopbackPort(pgPort));
+                urls.add(JdbcUrls.ofLoopbackPort(pgPort) + login);
                 String[] command =
                         list(node, "command").stream()
                                 .map(word -> localize(word, node, ports, pgPort))
@@ -50,6 +73,18 @@ final class ComposeFileIT {
             for (String url : urls) {
                 assertThat(Sql.longs(url, "SELECT id FROM t")).containsExactly(42L);
             }
+            String[] status = {"status", "--url", "postgresql://127.0.0.1:" + ports.getLast()};
+            assertThat(
+                            Subprocess.run(
+                                    0,
+                                    installation.quorate(Map.of("PGPASSWORD", PASSWORD), status)))
+                    .contains("of 3 members live");
+            assertThat(
+                            Subprocess.run(
+                                    1, installation.quorate(Map.of("PGPASSWORD", "wrong"), status)))
+                    .contains("password authentication failed");
+            processes.forEach(
+                    process -> assertThat(process.awaitOutput("serves")).doesNotContain(PASSWORD));
         } finally {
             for (Subprocess process : processes) {
                 process.close();
@@ -62,17 +97,22 @@ final class ComposeFileIT {
     void servicesAgreeWithTheImageOnUserVolumeAndHealthPort() throws IOException {
         assertThat(list("volume-owner", "entrypoint"))
                 .endsWith(dockerfile("USER (.*)"), "/volumes");
+        assertThat(list("volume-owner", "volumes"))
+                .contains("ca:/volumes/ca", "certs:/volumes/certs");
+        assertThat(service("certificates").get("depends_on")).isEqualTo(after("volume-owner"));
         for (String node : NODES) {
-            assertThat(list(node, "volumes")).containsExactly(node + ":" + VOLUME);
+            assertThat(list(node, "volumes"))
+                    .containsExactly(node + ":" + VOLUME, "certs:" + TLS_FILES + "certs:ro");
             assertThat(list("volume-owner", "volumes")).contains(node + ":/volumes/" + node);
-            assertThat(service(node).get("depends_on"))
-                    .isEqualTo(
-                            Map.of(
-                                    "volume-owner",
-                                    Map.of("condition", "service_completed_successfully")));
+            assertThat(service(node).get("depends_on")).isEqualTo(after("certificates"));
+            assertThat(list(node, "command")).containsSequence("--certs", TLS_FILES + "certs");
             assertThat(list(node, "command"))
                     .containsSequence("--pg-port", dockerfile("ENV .*PGPORT=(\\d+)"));
         }
+    }
+
+    private static Map<String, Map<String, String>> after(String service) {
+        return Map.of(service, Map.of("condition", "service_completed_successfully"));
     }
 
     private static String localize(String word, String node, List<Integer> peerPorts, int pgPort) {
@@ -83,7 +123,7 @@ final class ComposeFileIT {
         for (int i = 0; i < NODES.size(); i++) {
             local = local.replace(NODES.get(i) + ":7433", "127.0.0.1:" + peerPorts.get(i));
         }
-        return local.replace("0.0.0.0", "127.0.0.1").replace(VOLUME, node);
+        return local.replace("0.0.0.0", "127.0.0.1").replace(VOLUME, node).replace(TLS_FILES, "");
     }
 
     private static String dockerfile(String line) throws IOException {
