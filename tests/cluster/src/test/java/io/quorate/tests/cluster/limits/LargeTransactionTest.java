@@ -25,6 +25,7 @@ final class LargeTransactionTest {
         try (NodeProcesses node = new NodeProcesses(QuorateCommand.class.getName(), 1, data, null);
                 Connection connection = DriverManager.getConnection(node.urls().getFirst());
                 Statement statement = connection.createStatement()) {
+            connection.setNetworkTimeout(Runnable::run, 600_000);
             statement.execute("CREATE TABLE big (id int PRIMARY KEY, body text)");
             connection.setAutoCommit(false);
             statement.execute(
