@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Name;
@@ -92,7 +93,11 @@ public final class StatementPrivileges {
             case SessionStatement.Lock lock ->
                     lock.tables()
                             .forEach(table ->
-                                    lock(named.relation(table.name()), lock.mode(), principal));
+                                    lock(
+                                            named.relation(table.name()),
+                                            rightsToLock(lock.mode()),
+                                            principal,
+                                            new HashSet<>()));
             case SessionStatement.ShowNodes _ -> {
                 if (!principal.hasPrivilegesOf(RoleDirectory.MONITOR)) {
                     throw superuserOnly("run SHOW NODES")
@@ -115,25 +120,36 @@ public final class StatementPrivileges {
         }
     }
 
-    /// Throws unless the role may lock the relation in that mode.
-    public static void lock(
-            @Nullable Relation relation, SessionStatement.LockMode mode, Principal principal) {
-        Set<Right> any =
-                switch (mode) {
-                    case ACCESS_SHARE -> Set.of(Right.SELECT);
-                    case ROW_EXCLUSIVE ->
-                            Set.of(Right.INSERT, Right.UPDATE, Right.DELETE, Right.TRUNCATE);
-                    case ROW_SHARE,
-                            SHARE_UPDATE_EXCLUSIVE,
-                            SHARE,
-                            SHARE_ROW_EXCLUSIVE,
-                            EXCLUSIVE,
-                            ACCESS_EXCLUSIVE ->
-                            Set.of(Right.UPDATE, Right.DELETE, Right.TRUNCATE);
-                };
+    /// Any one of them suffices.
+    private static Set<Right> rightsToLock(SessionStatement.LockMode mode) {
+        return switch (mode) {
+            case ACCESS_SHARE -> Set.of(Right.SELECT);
+            case ROW_EXCLUSIVE -> Set.of(Right.INSERT, Right.UPDATE, Right.DELETE, Right.TRUNCATE);
+            case ROW_SHARE,
+                    SHARE_UPDATE_EXCLUSIVE,
+                    SHARE,
+                    SHARE_ROW_EXCLUSIVE,
+                    EXCLUSIVE,
+                    ACCESS_EXCLUSIVE ->
+                    Set.of(Right.UPDATE, Right.DELETE, Right.TRUNCATE);
+        };
+    }
+
+    /// A view is locked with all that it reads, so its owner needs the right on those.
+    private void lock(
+            @Nullable Relation relation, Set<Right> any, Principal by, Set<Long> seenViews) {
         if (relation != null
-                && any.stream().noneMatch(right -> principal.has(right, Securable.of(relation)))) {
+                && any.stream().noneMatch(right -> by.has(right, Securable.of(relation)))) {
             throw Securable.of(relation).denied();
+        }
+        if (relation instanceof ViewDescriptor view && seenViews.add(view.oid())) {
+            Principal reader =
+                    RequiredPrivileges.readerOf(view) == RequiredPrivileges.INVOKER
+                            ? principal
+                            : RequiredPrivileges.ownerOf(view.oid(), principal.schema());
+            view.query()
+                    .sources()
+                    .forEach(source -> lock(schema.relation(source.oid()), any, reader, seenViews));
         }
     }
 
