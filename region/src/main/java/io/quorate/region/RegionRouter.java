@@ -405,9 +405,8 @@ public final class RegionRouter implements RegionClient {
                 case RegionError.Forgotten _ ->
                         throw new QuorateException(ErrorCode.SNAPSHOT_TOO_OLD, "snapshot too old")
                                 .withDetail(
-                                        "What it would show is not kept any more: the transaction"
-                                                + " ran too long.")
-                                .withHint("Run it again, in shorter steps if need be.");
+                                        "The row versions of its time have been garbage-collected.")
+                                .withHint("Read at a later time, or in shorter transactions.");
                 case RegionError.KeyNotInRegion outside -> {
                     cache.learn(outside.region(), target);
                     yield new Next.End(

@@ -475,6 +475,10 @@ final class SchemaStatements implements JobSession {
     /// Starts a plan inside a DDL statement, on a snapshot at which it is valid.
     private Execution start(CompiledPlan plan, Schema schema) {
         changes().blockWrites(plan.physical().changedTables());
+        if (!plan.physical().writes()) {
+            // A table that changed during a wait fails the admission below.
+            transactions.lockTables(plan.physical());
+        }
         ExecutionContext context = context(schema);
         changes().admitReads(plan.physical().access().scanned());
         return plan.start(context);

@@ -24,6 +24,7 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.List;
+import java.util.Map;
 
 /// What stands above tables: schemas, databases, extensions, tablespaces, languages, settings.
 public final class ClusterFamily {
@@ -149,9 +150,9 @@ public final class ClusterFamily {
                 .set("lanpltrusted", trusted);
     }
 
-    /// A session that waits, waits for its client.
     private static void sessions(SystemContext context, RowSet rows) {
         Principal reader = Principal.of(context);
+        Map<Integer, String> lockWaits = LockFamily.waits(context.locks().get());
         for (SessionActivity session : context.sessions().get()) {
             RoleDescriptor user = RoleDirectory.find(reader.schema(), session.user());
             DatabaseDescriptor database = context.schema().catalog().database(session.database());
@@ -189,6 +190,9 @@ public final class ClusterFamily {
             }
             if (session.state() != SessionActivity.State.ACTIVE) {
                 row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
+            } else if (lockWaits.containsKey(session.processId())) {
+                row.set("wait_event_type", "Lock")
+                        .set("wait_event", lockWaits.get(session.processId()));
             }
         }
     }

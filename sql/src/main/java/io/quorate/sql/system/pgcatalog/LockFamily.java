@@ -26,6 +26,26 @@ public final class LockFamily {
         contents.ofSession(PG_CATALOG, "pg_locks", LockFamily::fill);
     }
 
+    /// The `locktype` that each waiting session awaits, by process id.
+    static Map<Integer, String> waits(LockListing listing) {
+        Map<Integer, String> waits = new HashMap<>();
+        listing.locks().stream()
+                .filter(lock -> !lock.isGranted())
+                .forEach(lock -> waits.put(lock.session(), typeOf(lock.tag())));
+        listing.transactions().stream()
+                .filter(running -> !running.waitsFor().isEmpty())
+                .forEach(running -> waits.put(running.session(), "transactionid"));
+        return waits;
+    }
+
+    private static String typeOf(LockTag tag) {
+        return switch (tag) {
+            case LockTag.Relation _ -> "relation";
+            case LockTag.CatalogObject _ -> "object";
+            case LockTag.Advisory _ -> "advisory";
+        };
+    }
+
     private static void fill(SystemContext context, RowSet rows) {
         LockListing listing = context.locks().get();
         Map<Integer, Long> databases = new HashMap<>();
@@ -68,16 +88,15 @@ public final class LockFamily {
     }
 
     private static void describe(LockTag tag, RowSet.Row row) {
+        row.set("locktype", typeOf(tag));
         switch (tag) {
-            case LockTag.Relation(long oid) -> row.set("locktype", "relation").set("relation", oid);
+            case LockTag.Relation(long oid) -> row.set("relation", oid);
             case LockTag.CatalogObject(String name) ->
-                    row.set("locktype", "object")
-                            .set("classid", 0)
+                    row.set("classid", 0)
                             .set("objid", Integer.toUnsignedLong(name.hashCode()))
                             .set("objsubid", 0);
             case LockTag.Advisory advisory ->
-                    row.set("locktype", "advisory")
-                            .set("database", advisory.database())
+                    row.set("database", advisory.database())
                             .set("classid", advisory.high())
                             .set("objid", advisory.low())
                             .set("objsubid", advisory.keyCount());
