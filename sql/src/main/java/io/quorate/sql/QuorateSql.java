@@ -7,6 +7,7 @@ import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RowPrograms;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
@@ -34,6 +35,7 @@ import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
@@ -43,7 +45,9 @@ import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
+import io.quorate.sql.system.TableRegionsView;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Graveyard;
@@ -158,7 +162,12 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         this.env = env;
         this.meta = meta;
         Functions functions = Functions.builtin();
-        SystemCatalog system = new SystemCatalog(env.metrics(), functions);
+        StatementMonitor monitor = new StatementMonitor(env, meta::nodes);
+        SystemCatalog system =
+                new SystemCatalog(
+                        env.metrics(),
+                        functions,
+                        List.of(StatementsView.of(monitor), TableRegionsView.of(regions)));
         ClusterLocks locks = new ClusterLocks(env, meta, oracle, transactions.waitGraph());
         schemas =
                 new SchemaManager(
@@ -204,6 +213,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         new ClusterSessions(env, meta::nodes, new OwnSessions()),
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
+                        monitor,
                         regions);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
@@ -277,6 +287,18 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     @Override
     public ClientLimits limits() {
         return services.limits();
+    }
+
+    /// Whether the user is a superuser or has the privileges of `pg_monitor`, by the catalog that this node has.
+    /// Throws INVALID_AUTHORIZATION_SPECIFICATION for one that cannot log in.
+    public boolean isMonitor(String user) {
+        return Principal.of(schemas.catalog().schema(Catalog.SHARED), logins.loginRole(user).oid())
+                .hasPrivilegesOf(RoleDirectory.MONITOR);
+    }
+
+    /// Logs the statements of sessions that take at least this long; -1 for none.
+    public void logStatementsSlowerThan(long millis) {
+        services.monitor().logSlowerThan(millis);
     }
 
     /// Deletes what queries of an earlier process left, and begins to keep the schema and its lease.

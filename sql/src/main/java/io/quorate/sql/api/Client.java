@@ -25,6 +25,11 @@ public interface Client {
         return false;
     }
 
+    /// Whether its statements count in `pg_stat_statements`, the metrics and the slow-statement log.
+    default boolean isMonitored() {
+        return true;
+    }
+
     /// Says that [Session#takeNotifications] has news. From any thread; does not block.
     default void wake() {}
 

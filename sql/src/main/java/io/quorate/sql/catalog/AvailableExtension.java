@@ -25,7 +25,13 @@ public enum AvailableExtension {
                     "uuid_ns_oid",
                     "uuid_ns_url",
                     "uuid_ns_x500")),
-    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", Set.of("gen_random_uuid"));
+    PGCRYPTO("pgcrypto", "1.3", "cryptographic functions", Set.of("gen_random_uuid")),
+    /// Its view and function work without it; monitoring tools look for it all the same.
+    PG_STAT_STATEMENTS(
+            "pg_stat_statements",
+            "1.10",
+            "track planning and execution statistics of all SQL statements executed",
+            Set.of());
 
     private final String sqlName;
     private final String version;

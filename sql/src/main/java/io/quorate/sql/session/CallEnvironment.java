@@ -23,6 +23,7 @@ import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.system.PrivilegeFunctions;
 import io.quorate.sql.system.RelationSizes;
+import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;
@@ -347,6 +348,10 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         if (function.equals("pg_export_snapshot")) {
             return new Snapshots(session, services, transactions)
                     .export(alone == null ? transactions.current() : alone);
+        }
+        if (function.equals("pg_stat_statements_reset")) {
+            StatementsView.reset(services.monitor(), session.principal(), arguments);
+            return "";
         }
         if (function.equals("quorate_read_lag")) {
             return new Interval(0, 0, transactions.readLagNanos() / 1_000);

@@ -31,6 +31,9 @@ import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.monitor.StatementKey;
+import io.quorate.sql.monitor.StatementMonitor;
+import io.quorate.sql.monitor.StatementRun;
 import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.optimize.option.StageChoice;
@@ -40,9 +43,11 @@ import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.portal.EmptyPortal;
+import io.quorate.sql.session.portal.TimedPortal;
 import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
@@ -127,6 +132,8 @@ public final class SqlSession implements Session {
         settings =
                 new Settings(
                         Map.of(
+                                "log_min_duration_statement",
+                                services.monitor().slowSetting(),
                                 "max_connections",
                                 Integer.toString(services.limits().connectionsMax())),
                         this::notice,
@@ -345,10 +352,12 @@ public final class SqlSession implements Session {
         transactions.requireUsable();
         refreshSchema();
         Schema schema = transactions.schema();
+        long beganNanos = nanos();
         OpenLiterals literals = OpenLiterals.none();
         CompiledPlan plan = plan(statement, schema, types, literals);
         known.learn(sql, declared, plan, literals, open -> plan(statement, schema, types, open));
-        return StatementHandle.ofRows(this, statement, sql, types, plan, schema);
+        return StatementHandle.ofRows(this, statement, sql, types, plan, schema)
+                .plannedIn(nanos() - beganNanos);
     }
 
     StatementHandle prepare(
@@ -361,8 +370,10 @@ public final class SqlSession implements Session {
         }
         if (isRowStatement(statement)) {
             Schema schema = transactions.schema();
+            long beganNanos = nanos();
             CompiledPlan plan = planUnchecked(statement, schema, declaredTypes);
-            return StatementHandle.ofRows(this, statement, text, declaredTypes, plan, schema);
+            return StatementHandle.ofRows(this, statement, text, declaredTypes, plan, schema)
+                    .plannedIn(nanos() - beganNanos);
         }
         if (statement instanceof UtilityStatement.AsOf asOf) {
             return utilities.snapshots().describe(asOf, text, declaredTypes);
@@ -373,7 +384,7 @@ public final class SqlSession implements Session {
     @Override
     public Portal bind(Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
         StatementHandle handle = (StatementHandle) prepared;
-        return portal(handle, decode(handle, values, binary));
+        return timedPortal(handle, decode(handle, values, binary));
     }
 
     private @Nullable Object[] decode(
@@ -397,7 +408,8 @@ public final class SqlSession implements Session {
             String name, Prepared prepared, List<@Nullable ByteSlice> values, boolean[] binary) {
         StatementHandle current = (StatementHandle) revalidate(prepared);
         @Nullable Object[] parameters = decode(current, values, binary);
-        BoundPortal portal = new BoundPortal(cursors, name, current, portal(current, parameters));
+        BoundPortal portal =
+                new BoundPortal(cursors, name, current, timedPortal(current, parameters));
         cursors.add(portal, HeapSize.of(parameters), false, transactions.savepointCount());
         return portal;
     }
@@ -430,6 +442,41 @@ public final class SqlSession implements Session {
         if (handle.hasPlan() || (!handle.isEmpty() && !Utilities.endsFailure(handle.statement()))) {
             transactions.requireUsable();
         }
+    }
+
+    /// A portal for a statement that the client itself sent.
+    private Portal timedPortal(StatementHandle handle, @Nullable Object[] parameters) {
+        Portal portal = portal(handle, parameters);
+        if (handle.isEmpty() || !activity.client().isMonitored()) {
+            return portal;
+        }
+        Schema schema = transactions.schema();
+        StatementKey key =
+                new StatementKey(roles.principal().oid(), schema.databaseOid(), handle.queryId());
+        StatementMonitor.Origin origin =
+                new StatementMonitor.Origin(processId, login.name(), schema.database().name());
+        return new TimedPortal(
+                portal,
+                services.env().clock(),
+                (nanos, rows) -> {
+                    PhysicalPlan plan =
+                            rows >= 0 && portal instanceof RowPortal ran
+                                    ? ran.plan().physical()
+                                    : null;
+                    StatementRun run =
+                            new StatementRun(
+                                    key,
+                                    handle.text(),
+                                    plan,
+                                    handle.takePlanningNanos(),
+                                    nanos,
+                                    rows);
+                    services.monitor().record(run, origin);
+                });
+    }
+
+    private long nanos() {
+        return services.env().clock().nanos();
     }
 
     /// A portal over decoded parameters.
@@ -477,6 +524,9 @@ public final class SqlSession implements Session {
     public void fail() {
         inImplicitBlock = false;
         syncExpected = false;
+        if (activity.client().isMonitored()) {
+            services.monitor().countError();
+        }
         transactions.fail();
         workspaces.endStatements();
         activity.rests(transactions.status(), applicationName());

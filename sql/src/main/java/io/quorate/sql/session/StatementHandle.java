@@ -7,6 +7,7 @@ import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.monitor.NormalizedStatement;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.session.plancache.CachedPlan;
@@ -47,6 +48,12 @@ final class StatementHandle implements Prepared, ScriptStatement {
     private boolean writes;
     private long treeBytes;
     private long planBytes;
+
+    /// 0 until it is asked for.
+    private long queryId;
+
+    /// How long its first plan took; -1 once that is reported, or if the plan came from the cache.
+    private long planningNanos = -1;
 
     /// A dropped plan serves again while something else, such as the plan cache, keeps it alive.
     private @Nullable Dropped dropped;
@@ -254,6 +261,31 @@ final class StatementHandle implements Prepared, ScriptStatement {
     @Override
     public String text() {
         return text;
+    }
+
+    /// As `pg_stat_statements` shows it.
+    long queryId() {
+        if (queryId == 0 && known != null) {
+            queryId = known.queryId().get();
+        }
+        if (queryId == 0) {
+            queryId = new NormalizedStatement(text).queryId();
+            if (known != null) {
+                known.queryId().set(queryId);
+            }
+        }
+        return queryId;
+    }
+
+    StatementHandle plannedIn(long nanos) {
+        planningNanos = nanos;
+        return this;
+    }
+
+    long takePlanningNanos() {
+        long nanos = planningNanos;
+        planningNanos = -1;
+        return nanos;
     }
 
     List<@Nullable SqlType> declaredTypes() {

@@ -52,12 +52,20 @@ public final class SystemCatalog {
     private final ObjectIndex.Keeper objects = new ObjectIndex.Keeper();
 
     public SystemCatalog(Metrics metrics, Functions functions) {
+        this(metrics, functions, List.of());
+    }
+
+    /// @param more views that read the running node, and bring their own columns
+    public SystemCatalog(Metrics metrics, Functions functions, List<SystemView> more) {
         binder = new Binder(functions);
         routines = new RoutineNames(functions);
         add(MetricsView.of(metrics));
 
         List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG));
         shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA));
+        more.forEach(view ->
+                shapes.add(
+                        new Shape(view.schema(), view.name(), view.oid(), false, view.columns())));
         Contents contents =
                 new Contents(context ->
                         definitions(
@@ -82,6 +90,7 @@ public final class SystemCatalog {
         new InformationColumns(shapes).register(contents);
         InformationPrivileges.register(contents);
         shapes.forEach(shape -> add(contents.view(shape)));
+        more.forEach(this::add);
         contents.checkAllUsed();
     }
 

@@ -85,6 +85,7 @@ public final class CatalogCalls {
                     "pg_partition_tree",
                     "pg_relation_is_publishable",
                     "pg_sequence_last_value",
+                    "pg_stat_statements_reset",
                     "pg_statistics_obj_is_visible",
                     "pg_tablespace_location",
                     "pg_tablespace_size_name",

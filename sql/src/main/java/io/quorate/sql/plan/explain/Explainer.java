@@ -23,17 +23,23 @@ import org.jspecify.annotations.Nullable;
 /// Puts plans into the words of PostgreSQL's EXPLAIN.
 final class Explainer {
     private final boolean verbose;
+    private final ExprText.Constants constants;
     private final Map<Expr.Subquery, String> subqueryNames = new LinkedHashMap<>();
     // Of the step that is being described.
     private List<PlanStep.Detail> lines = new ArrayList<>();
 
-    private Explainer(boolean verbose) {
+    private Explainer(boolean verbose, ExprText.Constants constants) {
+        this.constants = constants;
         this.verbose = verbose;
     }
 
     /// @param verbose whether the columns of each step are told
     static PlanStep explain(PlanNode root, boolean verbose) {
-        return new Explainer(verbose).step(root, "");
+        return new Explainer(verbose, ExprText.Constants.SHOWN).step(root, "");
+    }
+
+    static PlanStep withoutConstants(PlanNode root) {
+        return new Explainer(false, ExprText.Constants.HIDDEN).step(root, "");
     }
 
     private PlanStep step(PlanNode node, String label) {
@@ -164,9 +170,9 @@ final class Explainer {
         for (int i = 0; i < join.leftKeys().size(); i++) {
             conditions.add(
                     "("
-                            + ExprText.of(join.leftKeys().get(i).expr(), left)
+                            + ExprText.of(join.leftKeys().get(i).expr(), left, constants)
                             + " = "
-                            + ExprText.of(join.rightKeys().get(i).expr(), right)
+                            + ExprText.of(join.rightKeys().get(i).expr(), right, constants)
                             + ")");
         }
         String all = String.join(" AND ", conditions);
@@ -187,7 +193,8 @@ final class Explainer {
                     ExprText.of(
                             condition.expr(),
                             names,
-                            subquery -> subqueryNames.getOrDefault(subquery, "SubPlan")));
+                            subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"),
+                            constants));
         }
     }
 
@@ -217,10 +224,14 @@ final class Explainer {
                 .flatMap(constraint -> constraint.operands().stream())
                 .distinct()
                 .forEach(operand -> register(operand, subplans));
+        if (access.conditions().isEmpty()) {
+            return "";
+        }
         return ExprText.of(
                         Exprs.and(access.conditions()),
                         names,
-                        subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"))
+                        subquery -> subqueryNames.getOrDefault(subquery, "SubPlan"),
+                        constants)
                 .replaceFirst("^true$", "");
     }
 
@@ -237,7 +248,7 @@ final class Explainer {
         return texts;
     }
 
-    private static List<String> pairNames(PlanNode join) {
+    private List<String> pairNames(PlanNode join) {
         List<String> names = new ArrayList<>(names(join.inputs().get(0)));
         names.addAll(names(join.inputs().get(1)));
         return names;
@@ -258,7 +269,7 @@ final class Explainer {
     }
 
     /// The names of a node's columns.
-    private static List<String> names(PlanNode node) {
+    private List<String> names(PlanNode node) {
         return switch (node) {
             case PlanNode.TableScan scan ->
                     keyed(names(scan.table(), scan.alias()), scan.withKey());
@@ -286,7 +297,7 @@ final class Explainer {
                 List<String> all = new ArrayList<>(texts(aggregate.groups(), inner));
                 for (PlanNode.GroupedCall call : aggregate.calls()) {
                     AggregateCall aggregateCall = call.call();
-                    all.add("(" + ExprText.aggregate(aggregateCall, inner) + ")");
+                    all.add("(" + ExprText.aggregate(aggregateCall, inner, constants) + ")");
                 }
                 aggregate.sets().questions().forEach(question -> all.add("GROUPING"));
                 yield all;
@@ -308,7 +319,7 @@ final class Explainer {
         };
     }
 
-    private static List<String> windowKeys(PlanNode.Window window, List<String> names) {
+    private List<String> windowKeys(PlanNode.Window window, List<String> names) {
         List<String> keys = texts(window.orderKeys(), names);
         List<String> directed = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
@@ -317,14 +328,16 @@ final class Explainer {
         return directed;
     }
 
-    private static List<String> joinNames(JoinKind kind, PlanNode join) {
+    private List<String> joinNames(JoinKind kind, PlanNode join) {
         return kind == JoinKind.SEMI || kind == JoinKind.ANTI
                 ? names(join.inputs().get(0))
                 : pairNames(join);
     }
 
-    private static List<String> texts(List<Scalar> expressions, List<String> names) {
-        return expressions.stream().map(each -> ExprText.of(each.expr(), names)).toList();
+    private List<String> texts(List<Scalar> expressions, List<String> names) {
+        return expressions.stream()
+                .map(each -> ExprText.of(each.expr(), names, constants))
+                .toList();
     }
 
     private static List<String> keyed(List<String> names, boolean withKey) {

@@ -14,26 +14,50 @@ import org.jspecify.annotations.Nullable;
 
 /// Expressions as EXPLAIN prints them.
 final class ExprText {
+    private static final int HIDDEN_CHARS_MAX = 400;
+
     private final List<String> names;
     private final Function<Expr.Subquery, String> subqueryNames;
+    private final Constants constants;
 
-    private ExprText(List<String> names, Function<Expr.Subquery, String> subqueryNames) {
+    enum Constants {
+        SHOWN,
+
+        /// Each is a `?`, and long expressions are cut: nested projections can double their length at every step.
+        HIDDEN
+    }
+
+    private ExprText(
+            List<String> names,
+            Function<Expr.Subquery, String> subqueryNames,
+            Constants constants) {
+        this.constants = constants;
         this.names = names;
         this.subqueryNames = subqueryNames;
     }
 
     /// @param names of the row's slots; a slot without one prints as its number
-    static String of(Expr expr, List<String> names) {
-        return of(expr, names, subquery -> "SubPlan");
+    static String of(Expr expr, List<String> names, Constants constants) {
+        return of(expr, names, subquery -> "SubPlan", constants);
     }
 
-    static String of(Expr expr, List<String> names, Function<Expr.Subquery, String> subqueryNames) {
-        return new ExprText(names, subqueryNames).text(expr);
+    static String of(
+            Expr expr,
+            List<String> names,
+            Function<Expr.Subquery, String> subqueryNames,
+            Constants constants) {
+        String text = new ExprText(names, subqueryNames, constants).text(expr);
+        return constants == Constants.HIDDEN && text.length() > HIDDEN_CHARS_MAX
+                ? text.substring(0, text.offsetByCodePoints(HIDDEN_CHARS_MAX + 1, -1)) + " ..."
+                : text;
     }
 
     private String text(Expr expr) {
         return switch (expr) {
-            case Expr.Constant constant -> constant(constant.value(), constant.type());
+            case Expr.Constant constant ->
+                    constants == Constants.HIDDEN
+                            ? "?"
+                            : constant(constant.value(), constant.type());
             case Expr.ColumnRef column ->
                     column.slot() < names.size() ? names.get(column.slot()) : "#" + column.slot();
             case Expr.Correlated correlated -> "$" + correlated.index();
@@ -161,8 +185,8 @@ final class ExprText {
         };
     }
 
-    static String aggregate(AggregateCall call, List<String> names) {
-        return new ExprText(names, subquery -> "SubPlan").aggregate(call);
+    static String aggregate(AggregateCall call, List<String> names, Constants constants) {
+        return new ExprText(names, subquery -> "SubPlan", constants).aggregate(call);
     }
 
     private String aggregate(AggregateCall call) {

@@ -32,6 +32,13 @@ public final class PlanPrinter {
         return List.copyOf(printer.lines);
     }
 
+    /// With `?` for every constant, so that it reveals no value of the statement.
+    public static List<String> withoutConstants(PhysicalPlan plan) {
+        PlanPrinter printer = new PlanPrinter(Style.PLAIN, null);
+        printer.step(Explainer.withoutConstants(plan.root()), 0, true);
+        return List.copyOf(printer.lines);
+    }
+
     /// @param column at which the step's own line begins
     private void step(PlanStep step, int column, boolean isRoot) {
         int start = column;

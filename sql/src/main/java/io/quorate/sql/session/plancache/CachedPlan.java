@@ -3,6 +3,7 @@ package io.quorate.sql.session.plancache;
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.type.SessionFormat;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +14,21 @@ public sealed interface CachedPlan {
     /// About what the plan takes on the heap.
     long bytes();
 
+    /// Of the statements that it serves; 0 until one has run.
+    AtomicLong queryId();
+
     /// The values for the plan's parameters. Throws what a type refuses a literal with.
     ///
     /// @param text as it was when the plan was found
     @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format);
 
     /// For one text alone.
-    record OfText(CompiledPlan plan, long bytes) implements CachedPlan {
+    record OfText(CompiledPlan plan, long bytes, AtomicLong queryId) implements CachedPlan {
         private static final @Nullable Object[] NO_LITERALS = {};
+
+        OfText(CompiledPlan plan, long bytes) {
+            this(plan, bytes, new AtomicLong());
+        }
 
         @Override
         public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
@@ -29,7 +37,12 @@ public sealed interface CachedPlan {
     }
 
     /// For all texts that differ in some literals only, which are its parameters.
-    record OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes) implements CachedPlan {
+    record OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes, AtomicLong queryId)
+            implements CachedPlan {
+        OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes) {
+            this(plan, holes, bytes, new AtomicLong());
+        }
+
         @Override
         public @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format) {
             return text.values(holes, format);

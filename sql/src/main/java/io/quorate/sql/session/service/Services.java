@@ -12,6 +12,7 @@ import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.NodeMemory;
 import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
@@ -41,4 +42,5 @@ public record Services(
         ClusterSessions sessions,
         ClusterLocks locks,
         NotificationHub notifications,
+        StatementMonitor monitor,
         RegionClient regions) {}

@@ -1,0 +1,141 @@
+package io.quorate.sql.monitor;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.metrics.Latency;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts this node's statements, logs the slow ones, and adds up the statistics of all nodes. For any thread.
+public final class StatementMonitor {
+    public static final String LATENCY = "quorate_sql_statement_seconds";
+    public static final String ERRORS = "quorate_sql_statement_errors_total";
+
+    private static final Logger log = LoggerFactory.getLogger(StatementMonitor.class);
+    private static final long CALL_NANOS = 1_000_000_000L;
+
+    private final Env env;
+    private final Supplier<List<NodeId>> nodes;
+    private final StatementTable table;
+    private final Latency latency;
+    private final LongAdder errors;
+    private volatile long slowMillis = -1;
+
+    /// The session of a statement, for the log.
+    public record Origin(int processId, String user, String database) {}
+
+    /// @param nodes all of the cluster
+    public StatementMonitor(Env env, Supplier<List<NodeId>> nodes) {
+        this.env = env;
+        this.nodes = nodes;
+        latency = env.metrics().latency(LATENCY);
+        errors = env.metrics().counter(ERRORS);
+        table =
+                new StatementTable(
+                        env.clock(), env.metrics().counter("quorate_sql_statements_evicted_total"));
+        env.network()
+                .serve(
+                        StatementWire.SERVICE,
+                        (_, request) -> {
+                            StatementKey reset = request.reset();
+                            if (reset == null) {
+                                return table.totals();
+                            }
+                            table.reset(reset);
+                            return List.of();
+                        });
+    }
+
+    /// Statements that take at least this long are logged; -1 for none.
+    public void logSlowerThan(long millis) {
+        slowMillis = millis;
+    }
+
+    /// The threshold as `SHOW log_min_duration_statement` prints it.
+    public String slowSetting() {
+        long millis = slowMillis;
+        return millis > 0 ? millis + "ms" : Long.toString(millis);
+    }
+
+    /// Never throws: the statement may have committed.
+    public void record(StatementRun run, Origin origin) {
+        latency.record(run.nanos());
+        try {
+            table.add(run);
+        } catch (RuntimeException | StackOverflowError failure) {
+            log.error("cannot record a statement queryid={}", run.key().queryId(), failure);
+        }
+        long threshold = slowMillis;
+        if (threshold >= 0 && run.nanos() / 1_000_000 >= threshold) {
+            log.warn(
+                    "slow statement duration_ms={} {} pid={} user={} database={} queryid={} statement={}",
+                    String.format(Locale.ROOT, "%.3f", run.nanos() / 1e6),
+                    run.hasFailed() ? "failed=true" : "rows=" + run.rows(),
+                    origin.processId(),
+                    quoted(origin.user()),
+                    quoted(origin.database()),
+                    run.key().queryId(),
+                    quoted(new NormalizedStatement(run.sql()).text()));
+        }
+    }
+
+    /// A client was sent an error, from whichever stage.
+    public void countError() {
+        errors.increment();
+    }
+
+    /// A log value that stays on its line and within its quotes.
+    private static String quoted(String text) {
+        String line = text.replaceAll("[\\p{Cc}\\p{Z}]+", " ");
+        return '"' + line.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+
+    /// Summed over the nodes that answer.
+    public List<StatementTotals> totals() {
+        Map<StatementKey, StatementTotals> sums = new LinkedHashMap<>();
+        for (NodeId node : nodes.get()) {
+            List<StatementTotals> reply = ask(node, null);
+            if (reply != null) {
+                reply.forEach(totals -> sums.merge(totals.key(), totals, StatementTotals::plus));
+            }
+        }
+        return List.copyOf(sums.values());
+    }
+
+    /// Removes entries on all nodes, and returns those that did not answer.
+    ///
+    /// @param pattern a field that is 0 matches everything
+    public List<NodeId> reset(StatementKey pattern) {
+        List<NodeId> silent = new ArrayList<>();
+        for (NodeId node : nodes.get()) {
+            if (ask(node, pattern) == null) {
+                silent.add(node);
+            }
+        }
+        return silent;
+    }
+
+    private @Nullable List<StatementTotals> ask(NodeId node, @Nullable StatementKey reset) {
+        CallResult<List<StatementTotals>> result =
+                env.network()
+                        .call(
+                                node,
+                                StatementWire.SERVICE,
+                                new StatementWire.Request(reset),
+                                CALL_NANOS);
+        Cancellation.check();
+        return result instanceof CallResult.Answered<List<StatementTotals>> answered
+                ? answered.reply()
+                : null;
+    }
+}

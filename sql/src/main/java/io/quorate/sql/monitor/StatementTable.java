@@ -1,0 +1,130 @@
+package io.quorate.sql.monitor;
+
+import io.quorate.common.env.Clock;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.explain.PlanPrinter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/// The totals of the statements that ran on this node. When it is full, the tenth that ran least recently is dropped.
+/// For any thread.
+final class StatementTable {
+    static final int ENTRIES_MAX = 1_000;
+
+    private static final int PLAN_CHARS_MAX = 4 << 10;
+
+    /// The plan of a longer statement may be costly to print.
+    private static final int PLANNED_SQL_CHARS_MAX = 16 << 10;
+
+    private static final long PLAN_AGE_NANOS_MAX = 10_000_000_000L;
+
+    private final Clock clock;
+    private final LongAdder evictions;
+
+    /// Entries are added and removed under this table's monitor.
+    private final Map<StatementKey, Entry> entries = new ConcurrentHashMap<>();
+
+    StatementTable(Clock clock, LongAdder evictions) {
+        this.clock = clock;
+        this.evictions = evictions;
+    }
+
+    void add(StatementRun run) {
+        Entry entry = entries.get(run.key());
+        long nowNanos = clock.nanos();
+        if (entry == null) {
+            entry =
+                    insert(
+                            new Entry(
+                                    run.key(),
+                                    new NormalizedStatement(run.sql()).text(),
+                                    nowNanos));
+        }
+        PhysicalPlan plan = run.plan();
+        if (entry.add(run, nowNanos) && plan != null) {
+            String text = String.join("\n", PlanPrinter.withoutConstants(plan));
+            entry.plan =
+                    text.length() > PLAN_CHARS_MAX
+                            ? NormalizedStatement.cut(text, PLAN_CHARS_MAX)
+                            : text;
+        }
+    }
+
+    List<StatementTotals> totals() {
+        return entries.values().stream().map(Entry::totals).toList();
+    }
+
+    /// @param pattern a field that is 0 matches everything
+    synchronized void reset(StatementKey pattern) {
+        entries.keySet()
+                .removeIf(key ->
+                        (pattern.user() == 0 || pattern.user() == key.user())
+                                && (pattern.database() == 0 || pattern.database() == key.database())
+                                && (pattern.queryId() == 0 || pattern.queryId() == key.queryId()));
+    }
+
+    private synchronized Entry insert(Entry fresh) {
+        Entry raced = entries.get(fresh.key);
+        if (raced != null) {
+            return raced;
+        }
+        if (entries.size() >= ENTRIES_MAX) {
+            // Sorts copies: the times change meanwhile.
+            entries.values().stream()
+                    .map(entry -> Map.entry(entry.key, entry.usedNanos - fresh.usedNanos))
+                    .sorted(Comparator.comparingLong(Map.Entry::getValue))
+                    .limit(ENTRIES_MAX / 10)
+                    .forEach(oldest -> entries.remove(oldest.getKey()));
+            evictions.add(ENTRIES_MAX / 10);
+        }
+        entries.put(fresh.key, fresh);
+        return fresh;
+    }
+
+    private static final class Entry {
+        final StatementKey key;
+        final String query;
+        volatile String plan = "";
+        volatile long usedNanos;
+
+        // Guarded by this entry's monitor.
+        private long planDueNanos;
+        private Timing planning = Timing.NONE;
+        private Timing execution = Timing.NONE;
+        private long rows;
+        private long errors;
+
+        Entry(StatementKey key, String query, long nowNanos) {
+            this.key = key;
+            this.query = query;
+            usedNanos = nowNanos;
+            planDueNanos = nowNanos;
+        }
+
+        /// Returns whether the caller is to print the run's plan.
+        synchronized boolean add(StatementRun run, long nowNanos) {
+            usedNanos = nowNanos;
+            if (run.planningNanos() >= 0) {
+                planning = planning.plus(Timing.ofNanos(run.planningNanos()));
+            }
+            if (run.hasFailed()) {
+                errors++;
+                return false;
+            }
+            execution = execution.plus(Timing.ofNanos(run.executionNanos()));
+            rows += run.rows();
+            if (nowNanos - planDueNanos < 0 || run.sql().length() > PLANNED_SQL_CHARS_MAX) {
+                return false;
+            }
+            planDueNanos = nowNanos + PLAN_AGE_NANOS_MAX;
+            return true;
+        }
+
+        synchronized StatementTotals totals() {
+            return new StatementTotals(key, query, plan, planning, execution, rows, errors);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.quorate.sql.system;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.SystemView.SystemColumn;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.monitor.StatementKey;
+import io.quorate.sql.monitor.StatementMonitor;
+import io.quorate.sql.monitor.StatementTotals;
+import io.quorate.sql.monitor.Timing;
+import io.quorate.sql.system.view.RowSet;
+import io.quorate.sql.system.view.Shape;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_stat_statements` for the whole cluster: the columns of PostgreSQL's extension, then `errors` and `plan`. Those
+/// about buffers, the WAL and JIT are 0; exporters select them by name.
+public final class StatementsView {
+    private static final Shape SHAPE =
+            new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns());
+
+    private StatementsView() {}
+
+    public static SystemView of(StatementMonitor monitor) {
+        return new SystemView(
+                SHAPE.oid(),
+                SHAPE.schema(),
+                SHAPE.name(),
+                SHAPE.columns(),
+                context -> rows(monitor, context));
+    }
+
+    /// `pg_stat_statements_reset`.
+    ///
+    /// @param arguments none, or a user, a database and a query id, of which 0 matches all
+    public static void reset(
+            StatementMonitor monitor, Principal caller, @Nullable Object[] arguments) {
+        if (!caller.isSuperuser()) {
+            throw Principal.refusal("permission denied for function pg_stat_statements_reset");
+        }
+        long[] pattern = new long[3];
+        for (int i = 0; i < arguments.length; i++) {
+            pattern[i] = (Long) Check.present(arguments[i], "the function is strict");
+        }
+        List<NodeId> silent = monitor.reset(new StatementKey(pattern[0], pattern[1], pattern[2]));
+        if (!silent.isEmpty()) {
+            throw new QuorateException(
+                            ErrorCode.CANNOT_CONNECT_NOW,
+                            "the statistics of " + silent + " were not reset: no answer")
+                    .withDetail("Those of the other nodes were reset.");
+        }
+    }
+
+    private static List<@Nullable Object[]> rows(StatementMonitor monitor, SystemContext context) {
+        Principal reader = Principal.of(context);
+        boolean readsAll = reader.hasPrivilegesOf(RoleDirectory.READ_ALL_STATS);
+        RowSet rows = new RowSet(SHAPE, context.schema().database().name());
+        for (StatementTotals totals : monitor.totals()) {
+            RowSet.Row row =
+                    rows.row()
+                            .set("userid", totals.key().user())
+                            .set("dbid", totals.key().database())
+                            .set("toplevel", true)
+                            .set("query", "<insufficient privilege>")
+                            .set("plans", totals.planning().count())
+                            .set("calls", totals.execution().count())
+                            .set("rows", totals.rows())
+                            .set("errors", totals.errors());
+            setTiming(row, "plan", totals.planning());
+            setTiming(row, "exec", totals.execution());
+            if (readsAll || reader.oid() == totals.key().user()) {
+                row.set("queryid", totals.key().queryId())
+                        .set("query", totals.query())
+                        .set("plan", totals.plan().isEmpty() ? null : totals.plan());
+            }
+        }
+        return rows.rows();
+    }
+
+    private static void setTiming(RowSet.Row row, String stage, Timing timing) {
+        row.set("total_" + stage + "_time", (Object) timing.total())
+                .set("min_" + stage + "_time", (Object) timing.min())
+                .set("max_" + stage + "_time", (Object) timing.max())
+                .set("mean_" + stage + "_time", (Object) timing.mean())
+                .set("stddev_" + stage + "_time", (Object) timing.standardDeviation());
+    }
+
+    private static List<SystemColumn> columns() {
+        List<SystemColumn> columns = new ArrayList<>();
+        add(columns, SqlType.OID, "userid dbid");
+        add(columns, SqlType.BOOL, "toplevel");
+        columns.add(new SystemColumn("queryid", SqlType.INT8, false));
+        add(columns, SqlType.TEXT, "query");
+        add(columns, SqlType.INT8, "plans");
+        add(
+                columns,
+                SqlType.FLOAT8,
+                "total_plan_time min_plan_time max_plan_time mean_plan_time stddev_plan_time");
+        add(columns, SqlType.INT8, "calls");
+        add(
+                columns,
+                SqlType.FLOAT8,
+                "total_exec_time min_exec_time max_exec_time mean_exec_time stddev_exec_time");
+        add(columns, SqlType.INT8, "rows");
+        add(
+                columns,
+                SqlType.INT8,
+                "shared_blks_hit shared_blks_read shared_blks_dirtied shared_blks_written");
+        add(
+                columns,
+                SqlType.INT8,
+                "local_blks_hit local_blks_read local_blks_dirtied local_blks_written");
+        add(columns, SqlType.INT8, "temp_blks_read temp_blks_written");
+        add(
+                columns,
+                SqlType.FLOAT8,
+                "blk_read_time blk_write_time temp_blk_read_time temp_blk_write_time");
+        add(columns, SqlType.INT8, "wal_records wal_fpi wal_bytes jit_functions");
+        add(columns, SqlType.FLOAT8, "jit_generation_time");
+        for (String stage : List.of("inlining", "optimization", "emission")) {
+            add(columns, SqlType.INT8, "jit_" + stage + "_count");
+            add(columns, SqlType.FLOAT8, "jit_" + stage + "_time");
+        }
+        add(columns, SqlType.INT8, "errors");
+        columns.add(new SystemColumn("plan", SqlType.TEXT, false));
+        return columns;
+    }
+
+    private static void add(List<SystemColumn> columns, SqlType type, String names) {
+        for (String name : names.split(" ")) {
+            columns.add(new SystemColumn(name, type, true));
+        }
+    }
+}

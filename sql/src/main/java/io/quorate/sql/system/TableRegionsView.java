@@ -1,0 +1,128 @@
+package io.quorate.sql.system;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.NodeId;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionClient;
+import io.quorate.region.api.RegionStatus;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.SystemView.SystemColumn;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.row.KeyText;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// `quorate_internal.table_regions`: a row for each region and each table of any database that has keys in it, or
+/// one row without a table. The figures are the whole region's.
+public final class TableRegionsView {
+    private static final long OID = 13_911;
+
+    private record TableName(String database, String schema, String name) {}
+
+    private record Region(RegionStatus status, Set<TableName> tables) {}
+
+    private TableRegionsView() {}
+
+    public static SystemView of(RegionClient regions) {
+        return new SystemView(
+                OID,
+                "quorate_internal",
+                "table_regions",
+                List.of(
+                        new SystemColumn("database", SqlType.TEXT, false),
+                        new SystemColumn("schema_name", SqlType.TEXT, false),
+                        new SystemColumn("table_name", SqlType.TEXT, false),
+                        new SystemColumn("region", SqlType.INT8, true),
+                        new SystemColumn("start_key", SqlType.TEXT, false),
+                        new SystemColumn("leader", SqlType.INT4, false),
+                        new SystemColumn(
+                                "replicas",
+                                Check.present(
+                                        SqlType.arrayOf(SqlType.INT4), "integers have arrays"),
+                                true),
+                        new SystemColumn("bytes", SqlType.INT8, false),
+                        new SystemColumn("requests_per_second", SqlType.INT8, false),
+                        new SystemColumn("tables", SqlType.INT4, true)),
+                context -> rows(regions, context));
+    }
+
+    private static List<@Nullable Object[]> rows(RegionClient client, SystemContext context) {
+        Principal reader = Principal.of(context);
+        if (!reader.hasPrivilegesOf(RoleDirectory.MONITOR)) {
+            throw Principal.refusal("permission denied for view table_regions")
+                    .withHint("Superusers and members of pg_monitor may read it.");
+        }
+        Catalog catalog = context.schema().catalog();
+        NavigableMap<ByteSlice, Region> regions = new TreeMap<>();
+        for (RegionStatus status : client.describe(KeyRange.ALL)) {
+            regions.put(status.region().range().start(), new Region(status, new LinkedHashSet<>()));
+        }
+        for (Schema schema : catalog.schemas()) {
+            for (TableDescriptor table : schema.tables()) {
+                TableName name =
+                        new TableName(schema.database().name(), table.schema(), table.name());
+                Keys.ofTable(table).forEach(range -> add(name, range, regions));
+            }
+        }
+        // Keys are values of rows.
+        KeyText keys =
+                reader.isSuperuser() ? new KeyText(catalog.tables(), context.format().get()) : null;
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        regions.forEach((start, region) -> {
+            String startKey = keys == null || start.isEmpty() ? null : keys.of(start);
+            region.tables().forEach(table -> rows.add(row(table, startKey, region)));
+            if (region.tables().isEmpty()) {
+                rows.add(row(null, startKey, region));
+            }
+        });
+        return rows;
+    }
+
+    private static void add(
+            TableName table, KeyRange range, NavigableMap<ByteSlice, Region> regions) {
+        ByteSlice first =
+                Objects.requireNonNullElse(regions.floorKey(range.start()), range.start());
+        ByteSlice end = range.end();
+        (end == null ? regions.tailMap(first) : regions.subMap(first, end))
+                .values()
+                .forEach(region -> region.tables().add(table));
+    }
+
+    private static @Nullable Object[] row(
+            @Nullable TableName table, @Nullable String startKey, Region region) {
+        RegionStatus status = region.status();
+        NodeId leader = status.leader();
+        return new @Nullable Object[] {
+            table == null ? null : table.database(),
+            table == null ? null : table.schema(),
+            table == null ? null : table.name(),
+            status.region().id().value(),
+            startKey,
+            leader == null ? null : (Long) (long) leader.value(),
+            SqlArray.of(
+                    SqlType.INT4,
+                    status.region().replicas().stream()
+                            .map(node -> (long) node.value())
+                            .sorted()
+                            .toList()),
+            status.bytes(),
+            leader == null ? null : status.requestsPerSecond(),
+            (long) region.tables().size()
+        };
+    }
+}
