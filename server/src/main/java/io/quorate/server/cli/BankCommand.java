@@ -11,10 +11,12 @@ import io.quorate.tools.bank.BankConfig.Outage;
 import io.quorate.tools.bank.BankConfig.TransactionMode;
 import io.quorate.tools.bank.BankDemo;
 import io.quorate.tools.bank.DemoNodes;
+import io.quorate.tools.bank.LiveBank;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,9 +56,14 @@ final class BankCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "how long to transfer (default: ${DEFAULT-VALUE})",
-            defaultValue = "30")
-    private int seconds = 30;
+            description = "how long to transfer (default: 30, or 600 with --console)")
+    private @Nullable Integer seconds;
+
+    @Option(
+            names = "--console",
+            description =
+                    "run each node as a process of its own, and serve a page with the live total and buttons to kill, pause and partition nodes")
+    private boolean console;
 
     @Option(
             names = "--kill-every",
@@ -128,13 +135,14 @@ final class BankCommand implements Callable<Integer> {
                         url,
                         data,
                         nodes,
-                        seconds,
+                        Objects.requireNonNullElse(seconds, console ? 600 : 30),
                         outages(),
                         isolation(),
                         modes(),
                         fault == null ? null : PlantedFault.named(fault).optionName(),
                         accounts,
-                        workers);
+                        workers,
+                        console);
         BankDemo demo = new BankDemo(config, new Nodes(), spec.commandLine().getOut());
         return demo.run() ? 0 : 1;
     }
@@ -194,6 +202,11 @@ final class BankCommand implements Callable<Integer> {
         @Override
         public void allowFaults(Path directory) {
             FaultInjectionMarker.require(directory);
+        }
+
+        @Override
+        public Console serve(LiveBank bank) {
+            return new BankConsole(bank);
         }
     }
 }

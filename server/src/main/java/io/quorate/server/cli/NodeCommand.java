@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
+import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.TcpNetwork;
 import io.quorate.server.node.FaultInjectionMarker;
 import io.quorate.server.node.NodeFaults;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +40,11 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
     @Mixin private StorageOptions storage = new StorageOptions();
     @Mixin private SecurityOptions security = new SecurityOptions();
+    @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
+
+    @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
+    @Mixin
+    private Configuration.FileOption configuration = new Configuration.FileOption();
 
     @Option(
             names = "--id",
@@ -133,12 +140,19 @@ final class NodeCommand implements Callable<Integer> {
             throw new IllegalStateException("--listen and --pg-port need different ports");
         }
         NodeIdentity.Flags flags = flags(named, peerAddress);
+        List<Integer> ownPorts = List.of(pgPort, peerAddress.getPort());
+        monitoring.check(1, ownPorts);
         security.load();
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
         SecurityOptions.print(security.tlsWarnings(pgAddress, peerAddress), err);
         if (fault != null) {
             FaultInjectionMarker.require(data);
         }
+        // Opened first, so that health checks are answered while the node waits for its cluster.
+        AtomicReference<@Nullable NodeMonitor> running = new AtomicReference<>();
+        String ownName = Addresses.parse(flags.address()).getHostString();
+        HttpPort http =
+                monitoring.open(0, ownPorts, List.of(ownName), security.clientTls(), running::get);
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
         NodeIdentity.Found found =
@@ -166,15 +180,24 @@ final class NodeCommand implements Callable<Integer> {
             Running.exit(why, isDone ? 0 : 1);
         });
         security.setPassword(node);
+        monitoring.configure(node);
         node.listen(pgAddress, security.clientTls());
         Running.awaitReady(node);
         SecurityOptions.print(
                 SecurityOptions.passwordWarnings(pgAddress, node.superuserHasPassword()), err);
+        SecurityOptions.print(
+                MonitoringOptions.warnings(
+                        http, security.clientTls() != null, node.superuserHasPassword()),
+                err);
+        running.set(node.monitor());
         waiting.countDown();
         return Running.untilStopped(
-                () -> report(node),
+                () -> report(node, http),
                 () -> {
                     node.resign();
+                    if (http != null) {
+                        http.close();
+                    }
                     node.close();
                     network.close();
                 });
@@ -229,7 +252,7 @@ final class NodeCommand implements Callable<Integer> {
         return fault == null ? NodeFaults.NONE : PlantedFault.named(fault).faults();
     }
 
-    private void report(QuorateNode node) {
+    private void report(QuorateNode node, @Nullable HttpPort http) {
         if (spec == null) {
             throw new IllegalStateException("picocli gives every command its spec");
         }
@@ -237,6 +260,9 @@ final class NodeCommand implements Callable<Integer> {
         out.printf(
                 "Quorate node %d serves PostgreSQL clients at %s:%d%n",
                 node.id().value(), pgHost, node.port());
+        if (http != null) {
+            out.println("Its console, metrics and health checks are at " + http.url());
+        }
         out.flush();
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.common.env.Turns;
 import io.quorate.tools.slt.SltCommand;
 import java.io.PrintWriter;
 import java.security.Security;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -42,7 +43,12 @@ public final class QuorateCommand {
     }
 
     static CommandLine commandLine() {
+        return commandLine(System.getenv());
+    }
+
+    static CommandLine commandLine(Map<String, String> environment) {
         CommandLine commandLine = new CommandLine(new QuorateCommand());
+        new Configuration(environment).install(commandLine);
         commandLine.setExecutionExceptionHandler(new FailureReport());
         return commandLine;
     }

@@ -3,11 +3,14 @@ package io.quorate.server.cli;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.StorageConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,6 +37,11 @@ final class StartCommand implements Callable<Integer> {
     @Mixin private ConnectionOptions connections = new ConnectionOptions();
     @Mixin private StorageOptions storage = new StorageOptions();
     @Mixin private SecurityOptions security = new SecurityOptions();
+    @Mixin private MonitoringOptions monitoring = new MonitoringOptions();
+
+    @SuppressWarnings("UnusedVariable") // Configuration reads it before the others are parsed.
+    @Mixin
+    private Configuration.FileOption configuration = new Configuration.FileOption();
 
     @Option(
             names = "--data",
@@ -64,6 +72,7 @@ final class StartCommand implements Callable<Integer> {
         }
         checkPorts();
         checkDirectory();
+        monitoring.check(nodes, exactPorts());
         security.load();
         LocalCluster cluster =
                 LocalCluster.start(
@@ -76,8 +85,15 @@ final class StartCommand implements Callable<Integer> {
                         storage.config(StorageConfig.SHARED_PROCESS));
         Integer wanted = pgPort;
         List<Integer> ports;
+        List<HttpPort> consoles = new ArrayList<>();
+        Runnable close =
+                () -> {
+                    consoles.forEach(HttpPort::close);
+                    cluster.close();
+                };
         try {
             cluster.nodes().forEach(security::setPassword);
+            cluster.nodes().forEach(monitoring::configure);
             ports =
                     cluster.listen(
                             HOST,
@@ -85,17 +101,44 @@ final class StartCommand implements Callable<Integer> {
                             wanted != null,
                             security.clientTls());
             cluster.nodes().forEach(Running::awaitReady);
-        } catch (RuntimeException failed) {
-            cluster.close();
+            openConsoles(cluster.nodes(), consoles);
+        } catch (IOException | RuntimeException failed) {
+            close.run();
             throw failed;
         }
-        return Running.untilStopped(() -> report(ports), cluster);
+        return Running.untilStopped(() -> report(ports, consoles), close::run);
+    }
+
+    private void openConsoles(List<QuorateNode> running, List<HttpPort> opened) throws IOException {
+        for (QuorateNode node : running) {
+            HttpPort http =
+                    monitoring.open(
+                            opened.size(),
+                            List.of(),
+                            List.of(),
+                            security.clientTls(),
+                            node::monitor);
+            if (http != null) {
+                opened.add(http);
+                SecurityOptions.print(
+                        MonitoringOptions.warnings(
+                                http, security.clientTls() != null, node.superuserHasPassword()),
+                        Objects.requireNonNull(spec).commandLine().getErr());
+            }
+        }
+    }
+
+    /// The ports for PostgreSQL clients, if `--pg-port` fixes them.
+    private List<Integer> exactPorts() {
+        Integer first = pgPort;
+        return first == null || first == 0
+                ? List.of()
+                : IntStream.range(first, first + nodes).boxed().toList();
     }
 
     private void checkPorts() {
-        Integer first = pgPort;
-        for (int node = 0; first != null && first != 0 && node < nodes; node++) {
-            Addresses.bindable("--pg-port", HOST, Addresses.port("--pg-port", first + node));
+        for (int port : exactPorts()) {
+            Addresses.bindable("--pg-port", HOST, Addresses.port("--pg-port", port));
         }
     }
 
@@ -129,7 +172,7 @@ final class StartCommand implements Callable<Integer> {
                 .count();
     }
 
-    private void report(List<Integer> ports) {
+    private void report(List<Integer> ports, List<HttpPort> consoles) {
         if (spec == null) {
             throw new IllegalStateException("picocli gives every command its spec");
         }
@@ -139,6 +182,13 @@ final class StartCommand implements Callable<Integer> {
         out.printf("Quorate runs: %d nodes, data in %s%n", ports.size(), data);
         out.printf("  psql -h %s -p %d -U quorate%n", HOST, ports.getFirst());
         out.printf("  jdbc:postgresql://%s/quorate?user=quorate%n", hosts);
+        if (!consoles.isEmpty()) {
+            out.println(
+                    "  console: "
+                            + consoles.stream()
+                                    .map(HttpPort::url)
+                                    .collect(Collectors.joining(" ")));
+        }
         out.println("Ctrl-C stops it.");
         out.flush();
     }

@@ -21,6 +21,7 @@ import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
 import io.quorate.region.StorageEngines;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.tso.NodeRegistry;
@@ -53,6 +54,7 @@ public final class QuorateNode implements AutoCloseable {
     private final QuorateSql sql;
     private final GarbageCollection garbageCollection;
     private final NodeRegistry registry;
+    private final NodeMonitor monitor;
     private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
     private final Promise<QuorateException> expelled = new Promise<>();
 
@@ -164,6 +166,9 @@ public final class QuorateNode implements AutoCloseable {
         garbageCollection =
                 transactions.collectGarbage(
                         tso.meta()::currentNodes, GarbageConfig.STANDARD, sql.graveyard());
+        monitor =
+                new NodeMonitor(
+                        env, sql, transactions, registry::status, () -> pgServer.get() != null);
         directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());
     }
@@ -193,6 +198,16 @@ public final class QuorateNode implements AutoCloseable {
     /// False while anybody can log in as the first superuser.
     public boolean superuserHasPassword() {
         return sql.superuserHasPassword();
+    }
+
+    /// Logs the statements that take at least this long; -1 for none.
+    public void logStatementsSlowerThan(long millis) {
+        sql.logStatementsSlowerThan(millis);
+    }
+
+    /// What an HTTP port serves of this node.
+    public NodeMonitor monitor() {
+        return monitor;
     }
 
     public NodeId id() {
@@ -250,6 +265,7 @@ public final class QuorateNode implements AutoCloseable {
     @Override
     public void close() {
         endClients();
+        monitor.close();
         registry.close();
         garbageCollection.close();
         sql.close();

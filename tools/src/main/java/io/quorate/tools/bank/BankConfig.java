@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isolation of the transfers
 /// @param modes transaction modes; the workers are dealt out evenly among them
 /// @param fault a rule that the demo's own cluster breaks on purpose, as `--break` names it
+/// @param console whether a web page shows the run and inflicts outages on request
 public record BankConfig(
         @Nullable String url,
         @Nullable Path data,
@@ -24,7 +25,8 @@ public record BankConfig(
         List<TransactionMode> modes,
         @Nullable String fault,
         int accounts,
-        int workers) {
+        int workers,
+        boolean console) {
     private static final int NODES_MAX = 7;
 
     public BankConfig {
@@ -37,6 +39,9 @@ public record BankConfig(
         require(
                 url == null || fault == null,
                 "--break builds nodes with a fault, so it cannot go with --url; leave out --url.");
+        require(
+                !console || (url == null && nodes >= 3),
+                "--console disrupts three or more nodes that the demo started itself, so it cannot go with --url or fewer --nodes.");
         for (Outage outage : Outage.values()) {
             if (outages.containsKey(outage)) {
                 require(outages.get(outage) > 0, outage.option + " is a number of seconds");
@@ -56,7 +61,7 @@ public record BankConfig(
 
     /// Whether each node of the demo's own cluster is a process.
     boolean hasProcesses() {
-        return !outages.isEmpty();
+        return console || !outages.isEmpty();
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -38,6 +38,7 @@ public final class BankDemo {
     private final Findings unexpected = new Findings();
     private final Findings brokenThreads = new Findings();
     private final RunClock clock = new RunClock();
+    private DemoNodes.@Nullable Console console;
 
     public BankDemo(BankConfig config, DemoNodes server, PrintWriter out) {
         this.config = config;
@@ -117,7 +118,7 @@ public final class BankDemo {
                     config.nodes(),
                     data,
                     fault,
-                    config.outages().containsKey(BankConfig.Outage.PARTITION));
+                    config.console() || config.outages().containsKey(BankConfig.Outage.PARTITION));
         }
         return server.embed(config.nodes(), data, fault);
     }
@@ -141,6 +142,9 @@ public final class BankDemo {
             return judge(cluster, pools.getFirst());
         } finally {
             pools.forEach(Pools::close);
+            if (console != null) {
+                console.close();
+            }
         }
     }
 
@@ -157,10 +161,15 @@ public final class BankDemo {
         }
         threads.add(start("live-line", new LiveLine(out, cluster.urls(), tally, shown, clock)));
         if (cluster instanceof NodeProcesses nodes) {
-            threads.add(
-                    start(
-                            "outages",
-                            new FaultSchedule(nodes, config.outages(), log, tally, clock)));
+            FaultSchedule faults = new FaultSchedule(nodes, config.outages(), log, tally, clock);
+            threads.add(start("outages", faults));
+            if (config.console()) {
+                LiveBank live = new LiveBank(bank, nodes, faults, tally, shown, wrongTotals, clock);
+                threads.add(start("samples", live::sample));
+                console = server.serve(live);
+                out.println("Watch it and disrupt its nodes at " + console.url());
+                out.flush();
+            }
         }
         awaitEnd(cluster);
         clock.end();

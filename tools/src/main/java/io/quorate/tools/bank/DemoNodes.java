@@ -18,4 +18,14 @@ public interface DemoNodes {
 
     /// Marks a node's data directory as one for fault injection. Throws if it holds other data.
     void allowFaults(Path directory);
+
+    /// Begins to serve the console for a running bank.
+    Console serve(LiveBank bank);
+
+    interface Console extends AutoCloseable {
+        String url();
+
+        @Override
+        void close();
+    }
 }

@@ -1,7 +1,6 @@
 package io.quorate.tools.bank;
 
 import io.quorate.tools.bank.BankConfig.Outage;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 /// Kills, pauses and partitions the nodes in turn, one at a time. The next outage begins only after the last victim has
 /// caught up: three nodes cannot bear two at once.
 final class FaultSchedule implements Runnable {
+    private static final long LOOK_MILLIS = 100;
     private static final long DOWN_MILLIS = 1_500;
 
     /// Long enough for elections, and for the victim's leases to expire.
@@ -21,6 +21,7 @@ final class FaultSchedule implements Runnable {
     private final TransferLog log;
     private final Tally tally;
     private final RunClock clock;
+    private final OutageLog outages = new OutageLog();
 
     FaultSchedule(
             NodeProcesses nodes,
@@ -35,24 +36,34 @@ final class FaultSchedule implements Runnable {
         this.clock = clock;
     }
 
+    /// An outage that is begun here, by the console, is carried out like a scheduled one.
+    OutageLog outages() {
+        return outages;
+    }
+
     /// Periods count only the time during which all nodes are up.
     @Override
     public void run() {
-        Map<Outage, Integer> dueInSeconds = new EnumMap<>(everySeconds);
-        while (true) {
-            Map.Entry<Outage, Integer> next =
-                    Collections.min(dueInSeconds.entrySet(), Map.Entry.comparingByValue());
-            Outage outage = next.getKey();
-            int seconds = next.getValue();
-            if (clock.isOverWithin(TimeUnit.SECONDS.toMillis(seconds))) {
-                return;
+        Map<Outage, Long> waitedMillis = new EnumMap<>(Outage.class);
+        while (!clock.isOverWithin(LOOK_MILLIS)) {
+            for (Outage outage : Outage.values()) {
+                Integer period = everySeconds.get(outage);
+                int node = (int) (tally.of(outage).sum() % nodes.urls().size()) + 1;
+                if (period != null
+                        && waitedMillis.merge(outage, LOOK_MILLIS, Long::sum)
+                                >= TimeUnit.SECONDS.toMillis(period)
+                        && outages.begin(outage, node)) {
+                    waitedMillis.remove(outage);
+                }
             }
-            dueInSeconds.replaceAll((each, due) ->
-                    each == outage ? everySeconds.getOrDefault(each, 0) : due - seconds);
-            int victim = (int) (tally.of(outage).sum() % nodes.urls().size());
-            tally.of(outage).increment();
-            inflict(outage, victim);
-            awaitCaughtUp(victim);
+            OutageLog.Entry begun = outages.current();
+            if (begun != null) {
+                tally.of(begun.kind()).increment();
+                inflict(begun.kind(), begun.node() - 1);
+                outages.end();
+                awaitCaughtUp(begun.node() - 1);
+                outages.recover();
+            }
         }
     }
 

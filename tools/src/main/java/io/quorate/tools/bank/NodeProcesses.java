@@ -32,6 +32,7 @@ public final class NodeProcesses implements BankCluster {
     private final @Nullable String fault;
     private final List<Integer> peerPorts;
     private final List<Integer> pgPorts;
+    private final List<Integer> httpPorts;
 
     /// Where the nodes reach each other: the relays' ports if there are relays.
     private final List<Integer> advertisedPorts;
@@ -56,10 +57,11 @@ public final class NodeProcesses implements BankCluster {
         this.fault = fault;
         try {
             Files.createDirectories(data);
-            List<Integer> ports = FreePorts.take((isRelayed ? 3 : 2) * count);
+            List<Integer> ports = FreePorts.take((isRelayed ? 4 : 3) * count);
             peerPorts = ports.subList(0, count);
             pgPorts = ports.subList(count, 2 * count);
-            advertisedPorts = isRelayed ? ports.subList(2 * count, 3 * count) : peerPorts;
+            httpPorts = ports.subList(2 * count, 3 * count);
+            advertisedPorts = isRelayed ? ports.subList(3 * count, 4 * count) : peerPorts;
             relays = isRelayed ? new PeerRelays(advertisedPorts, peerPorts) : null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -90,6 +92,10 @@ public final class NodeProcesses implements BankCluster {
                 .filter(index -> !killed.contains(index) && !processes.get(index).isAlive())
                 .mapToObj(index -> "a node ended by itself; its log is " + logOf(index))
                 .toList();
+    }
+
+    public int httpPort(int index) {
+        return httpPorts.get(index);
     }
 
     public boolean isRunning(int index) {
@@ -204,8 +210,10 @@ public final class NodeProcesses implements BankCluster {
         try {
             ProcessBuilder builder =
                     new ProcessBuilder(commandLine(mainClass, nodeArguments(index)));
-            // The demo's own nodes listen on loopback and take no password.
-            builder.environment().remove("QUORATE_PASSWORD");
+            // The demo's own nodes take no password, and no options from the environment.
+            builder.environment()
+                    .keySet()
+                    .removeIf(name -> name.startsWith("QUORATE_") && !name.equals("QUORATE_LOG"));
             return builder.redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logOf(index).toFile()))
                     .start();
@@ -226,6 +234,7 @@ public final class NodeProcesses implements BankCluster {
         arguments.addAll(List.of("--listen", JdbcUrls.LOOPBACK + ":" + peerPorts.get(index)));
         arguments.addAll(List.of("--peers", peers));
         arguments.addAll(List.of("--pg-port", String.valueOf(pgPorts.get(index))));
+        arguments.addAll(List.of("--http-port", String.valueOf(httpPort(index))));
         if (fault != null) {
             arguments.addAll(List.of("--break", fault));
         }

@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Latency;
 import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
@@ -52,6 +53,7 @@ public final class Committer {
     private final LongAdder rounds;
     private final LongAdder aborted;
     private final LongAdder unknown;
+    private final Latency latency;
 
     public Committer(
             RegionCalls calls,
@@ -72,6 +74,7 @@ public final class Committer {
         this.rounds = env.metrics().counter("quorate_txn_commit_rounds_total");
         this.aborted = env.metrics().counter("quorate_txn_aborted_total");
         this.unknown = env.metrics().counter("quorate_txn_unknown_total");
+        this.latency = env.metrics().latency("quorate_txn_commit_seconds");
     }
 
     /// Commits. Blocks until the outcome is known, or cannot be found out. Throws only before anything was sent.
@@ -85,7 +88,9 @@ public final class Committer {
                         prewriter,
                         new Validator(calls, resolver, plan),
                         plan);
+        long beganNanos = env.clock().nanos();
         CommitOutcome outcome = drive(driver);
+        latency.record(env.clock().nanos() - beganNanos);
         keepAlive.forget(plan.start());
         switch (outcome) {
             case CommitOutcome.Committed(Timestamp commit) -> {

@@ -1,0 +1,136 @@
+package io.quorate.server.cli;
+
+import io.quorate.pgwire.ClientTls;
+import io.quorate.server.console.Json;
+import io.quorate.server.console.RequestGuard;
+import io.quorate.server.console.Site;
+import io.quorate.server.net.http.Request;
+import io.quorate.server.net.http.Response;
+import io.quorate.tools.bank.BankConfig.Outage;
+import io.quorate.tools.bank.DemoNodes;
+import io.quorate.tools.bank.LiveBank;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The console of the bank demo. The demo's own process serves it on loopback, so it outlives any node. It answers
+/// for the bank page and passes the requests of the other pages to a node that is up.
+final class BankConsole implements DemoNodes.Console {
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(4);
+
+    private final LiveBank bank;
+    private final HttpClient client =
+            HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .proxy(HttpClient.Builder.NO_PROXY)
+                    .build();
+    private final HttpPort port;
+
+    BankConsole(LiveBank bank) {
+        this.bank = bank;
+        Site site =
+                new Site(
+                        new RequestGuard(List.of(), ClientTls.Plaintext.ANY),
+                        () -> null,
+                        this::answer);
+        try {
+            port =
+                    new HttpPort(
+                            InetAddress.getLoopbackAddress(),
+                            HttpPort.defaults(List.of()),
+                            null,
+                            site);
+        } catch (IOException noPort) {
+            throw new UncheckedIOException(noPort);
+        }
+    }
+
+    @Override
+    public String url() {
+        return port.url();
+    }
+
+    @Override
+    public void close() {
+        port.close();
+        client.shutdownNow();
+    }
+
+    private Response answer(Request request) {
+        return switch (request.method() + " " + request.path()) {
+            case "GET /api/session" -> Json.ok(Map.of("demo", true, "monitor", true));
+            case "GET /api/bank" -> Json.ok(bank.state());
+            case "POST /api/bank/outage" -> disrupt(request);
+            case "POST /api/bank/finish" -> {
+                bank.finish();
+                yield Json.ok(Map.of());
+            }
+            case "GET /api/overview",
+                    "GET /api/regions",
+                    "GET /api/statements",
+                    "GET /api/transactions" ->
+                    forward(request);
+            default -> Response.text(404, "not found");
+        };
+    }
+
+    private Response disrupt(Request request) {
+        String kind = Json.field(request, "kind");
+        String node = Objects.requireNonNullElse(Json.field(request, "node"), "");
+        Outage outage =
+                Stream.of(Outage.values())
+                        .filter(each -> each.name().equals(kind))
+                        .findAny()
+                        .orElse(null);
+        if (outage == null || !node.matches("[1-9]") || Integer.parseInt(node) > bank.nodeCount()) {
+            return Response.text(
+                    400,
+                    "send a JSON object with a kind (KILL, PAUSE or PARTITION) and a node's number");
+        }
+        return bank.disrupt(outage, Integer.parseInt(node))
+                ? Json.ok(Map.of())
+                : Response.text(409, "another outage is under way, or the run is over");
+    }
+
+    private Response forward(Request request) {
+        String query =
+                request.query().entrySet().stream()
+                        .map(parameter ->
+                                encoded(parameter.getKey()) + "=" + encoded(parameter.getValue()))
+                        .collect(Collectors.joining("&"));
+        URI uri =
+                URI.create(
+                        "http://127.0.0.1:" + bank.liveHttpPort() + request.path() + "?" + query);
+        try {
+            HttpResponse<byte[]> reply =
+                    client.send(
+                            HttpRequest.newBuilder(uri).timeout(NODE_TIMEOUT).build(),
+                            HttpResponse.BodyHandlers.ofByteArray());
+            return Response.of(
+                    reply.statusCode(),
+                    reply.headers().firstValue("Content-Type").orElse("text/plain"),
+                    reply.body());
+        } catch (IOException silent) {
+            return Response.text(503, "the node does not answer");
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Response.text(503, "the demo is ending");
+        }
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,146 @@
+package io.quorate.server.cli;
+
+import io.quorate.pgwire.ClientTls;
+import io.quorate.server.console.ConsoleApi;
+import io.quorate.server.console.RequestGuard;
+import io.quorate.server.console.Site;
+import io.quorate.server.monitor.NodeMonitor;
+import io.quorate.server.node.QuorateNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The HTTP port and the slow-statement log, for the commands that run nodes.
+final class MonitoringOptions {
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9}) ?(ms|s|min)?");
+
+    @Option(
+            names = "--http-host",
+            paramLabel = "HOST",
+            description =
+                    "where it serves the console, metrics and health checks (default: ${DEFAULT-VALUE})",
+            defaultValue = "127.0.0.1")
+    private String host = "127.0.0.1";
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "N",
+            description = "its port for them (default: the first free one from 8433)")
+    private @Nullable Integer port;
+
+    @Option(
+            names = "--http-allowed-hosts",
+            paramLabel = "NAME",
+            split = ",",
+            description = "further DNS names by which browsers and Prometheus reach that port")
+    private List<String> allowedHosts = new ArrayList<>();
+
+    @Option(names = "--no-http", description = "open no HTTP port")
+    private boolean isOff;
+
+    @Option(
+            names = "--log-min-duration-statement",
+            paramLabel = "TIME",
+            description = "log statements that take this long, such as 250ms or 2s (default: none)")
+    private @Nullable String slow;
+
+    /// Checks the options before anything is changed.
+    ///
+    /// @param nodes how many take consecutive ports
+    /// @param reserved the process's other ports
+    void check(int nodes, Collection<Integer> reserved) {
+        slowMillis();
+        for (String name : allowedHosts) {
+            if (!name.matches("[\\w.-]+")) {
+                throw new IllegalStateException(
+                        "--http-allowed-hosts takes host names without a port, not \""
+                                + name
+                                + "\"");
+            }
+        }
+        for (int index = 0; index < nodes && !isOff; index++) {
+            int wanted = Addresses.port("--http-port", exactPort(index));
+            if (wanted != 0 && reserved.contains(wanted)) {
+                throw new IllegalStateException(
+                        "--http-port needs a port of its own, not " + wanted);
+            }
+            Addresses.bindable("--http-host and --http-port", host, wanted);
+        }
+    }
+
+    /// Null with `--no-http`.
+    ///
+    /// @param index of the node among those of this process
+    /// @param names of the node, which requests may use
+    /// @param node null until it runs
+    @Nullable HttpPort open(
+            int index,
+            Collection<Integer> reserved,
+            List<String> names,
+            @Nullable ClientTls tls,
+            Supplier<@Nullable NodeMonitor> node)
+            throws IOException {
+        if (isOff) {
+            return null;
+        }
+        List<String> hosts = new ArrayList<>(allowedHosts);
+        hosts.add(host);
+        hosts.addAll(names);
+        RequestGuard guard =
+                new RequestGuard(hosts, tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
+        return new HttpPort(
+                InetAddress.getByName(host),
+                port == null ? HttpPort.defaults(reserved) : new int[] {exactPort(index)},
+                tls,
+                new Site(guard, node, new ConsoleApi(node)));
+    }
+
+    /// Before the node listens.
+    void configure(QuorateNode node) {
+        node.logStatementsSlowerThan(slowMillis());
+    }
+
+    /// What a port that is not on loopback exposes.
+    static List<String> warnings(@Nullable HttpPort http, boolean hasTls, boolean hasPassword) {
+        if (http == null
+                || http.address().getAddress().isLoopbackAddress()
+                || (hasTls && hasPassword)) {
+            return List.of();
+        }
+        String address = "port " + http.address().getPort();
+        return List.of(
+                hasPassword
+                        ? "console logins at "
+                                + address
+                                + " send passwords unencrypted; give --certs"
+                        : "anyone who can reach "
+                                + address
+                                + " can read the console; set QUORATE_PASSWORD");
+    }
+
+    /// 0 for any.
+    private int exactPort(int index) {
+        return port == null || port == 0 ? 0 : port + index;
+    }
+
+    private long slowMillis() {
+        if (slow == null || slow.equals("-1")) {
+            return -1;
+        }
+        Matcher time = DURATION.matcher(slow);
+        if (!time.matches()) {
+            throw new IllegalStateException(
+                    "--log-min-duration-statement is a whole number of ms, s or min, not " + slow);
+        }
+        long unitMillis =
+                "min".equals(time.group(2)) ? 60_000 : "s".equals(time.group(2)) ? 1_000 : 1;
+        return Long.parseLong(time.group(1)) * unitMillis;
+    }
+}

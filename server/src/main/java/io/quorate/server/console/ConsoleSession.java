@@ -1,0 +1,72 @@
+package io.quorate.server.console;
+
+import io.quorate.sql.api.Client;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.api.Session;
+import io.quorate.sql.api.SqlEngine;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A SQL session for one request, with the privileges of the logged-in user. Its statements are left out of the
+/// statistics, so that an open console does not watch itself.
+final class ConsoleSession implements AutoCloseable {
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "application_name", "quorate console",
+                    "search_path", "pg_catalog, public",
+                    "statement_timeout", "10s",
+                    "default_transaction_read_only", "on");
+
+    private final Session session;
+
+    private record Browser(InetSocketAddress address) implements Client {
+        @Override
+        public boolean isMonitored() {
+            return false;
+        }
+
+        /// The session ends with its request anyway.
+        @Override
+        public void disconnect() {}
+    }
+
+    ConsoleSession(SqlEngine engine, Logins.Login login, InetSocketAddress remote) {
+        session = engine.open(login.user(), login.database(), SETTINGS, new Browser(remote));
+    }
+
+    /// The rows by column name.
+    ///
+    /// @param sql returns only text, integers, doubles and booleans
+    List<Map<String, @Nullable Object>> query(String sql) {
+        return session.attend(() -> {
+            List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+            try (Portal portal =
+                    session.bind(session.prepare(sql, new int[0]), List.of(), new boolean[0])) {
+                List<ResultColumn> columns = portal.columns();
+                session.expectSync();
+                portal.execute(0, values -> rows.add(named(columns, values)));
+            }
+            session.sync();
+            return rows;
+        });
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+
+    private static Map<String, @Nullable Object> named(
+            List<ResultColumn> columns, @Nullable Object[] values) {
+        Map<String, @Nullable Object> row = new LinkedHashMap<>();
+        for (int i = 0; i < values.length; i++) {
+            row.put(columns.get(i).name(), values[i]);
+        }
+        return row;
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.server.console;
+
+import io.quorate.sql.api.ScramVerifier;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// The console's logins on one node, by their random tokens. They are kept in memory only.
+final class Logins {
+    private static final int LOGINS_MAX = 1_000;
+    private static final int TOKEN_BYTES = 32;
+    private static final Duration LIFETIME = Duration.ofHours(12);
+
+    /// @param verifier the user's at the login, which ends when that changes; null if no password was needed
+    record Login(String user, String database, @Nullable ScramVerifier verifier) {}
+
+    private record Entry(Login login, long sinceNanos) {}
+
+    /// Least recently used first.
+    private final SequencedMap<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// Returns its token.
+    synchronized String add(Login login) {
+        if (entries.size() == LOGINS_MAX) {
+            entries.pollFirstEntry();
+        }
+        byte[] secret = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(secret);
+        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        entries.put(token, new Entry(login, System.nanoTime()));
+        return token;
+    }
+
+    synchronized @Nullable Login find(String token) {
+        Entry entry = entries.get(token);
+        return entry == null || System.nanoTime() - entry.sinceNanos() > LIFETIME.toNanos()
+                ? null
+                : entry.login();
+    }
+
+    synchronized void remove(String token) {
+        entries.remove(token);
+    }
+}

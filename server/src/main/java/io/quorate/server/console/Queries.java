@@ -1,0 +1,60 @@
+package io.quorate.server.console;
+
+import java.util.Map;
+
+/// The SQL behind the console's pages. No text of a request becomes part of it.
+final class Queries {
+    static final String REGIONS =
+            """
+            SELECT database::text, schema_name::text AS schema, table_name::text AS "table", region,
+                   start_key, leader, array_to_string(replicas, ',') AS replicas, bytes,
+                   requests_per_second AS requests, tables
+            FROM quorate_internal.table_regions
+            LIMIT 5000
+            """;
+
+    static final String TRANSACTIONS =
+            """
+            SELECT pid, usename::text AS "user", datname::text AS database,
+                   application_name AS application, state, query,
+                   date_part('epoch', clock_timestamp() - xact_start) AS seconds,
+                   date_part('epoch', clock_timestamp() - state_change) AS "stateSeconds"
+            FROM pg_stat_activity
+            WHERE pid <> pg_backend_pid()
+            ORDER BY xact_start NULLS LAST, pid
+            LIMIT 2000
+            """;
+
+    /// `pg_blocking_pids` asks every node, so it is called for the listed waits only.
+    static final String WAITS =
+            """
+            SELECT pid, locktype, mode, relation::regclass::text AS relation,
+                   array_to_string(pg_blocking_pids(pid), ',') AS blockers
+            FROM (SELECT DISTINCT pid, locktype, mode, relation FROM pg_locks
+                  WHERE NOT granted ORDER BY pid LIMIT 50) waiting
+            """;
+
+    private static final String STATEMENTS =
+            """
+            SELECT queryid::text AS id, pg_get_userbyid(userid)::text AS "user",
+                   datname::text AS database, query, plan, calls, errors, rows, plans,
+                   total_exec_time AS total, mean_exec_time AS mean, min_exec_time AS min,
+                   max_exec_time AS max, mean_plan_time AS planning,
+                   total_exec_time / nullif(sum(total_exec_time) OVER (), 0) AS share
+            FROM pg_stat_statements LEFT JOIN pg_database ON pg_database.oid = dbid
+            ORDER BY %s DESC, queryid
+            LIMIT 100
+            """;
+
+    /// By the column to sort by.
+    static final Map<String, String> STATEMENTS_BY =
+            Map.of(
+                    "total", STATEMENTS.formatted("total"),
+                    "calls", STATEMENTS.formatted("calls"),
+                    "mean", STATEMENTS.formatted("mean"),
+                    "max", STATEMENTS.formatted("max"),
+                    "rows", STATEMENTS.formatted("rows"),
+                    "errors", STATEMENTS.formatted("errors"));
+
+    private Queries() {}
+}

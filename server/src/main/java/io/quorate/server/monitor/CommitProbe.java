@@ -1,0 +1,90 @@
+package io.quorate.server.monitor;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager;
+import io.quorate.txn.api.TransactionOptions;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out whether this node can commit, by committing the deletion of a key that never has a value. One probe runs
+/// at a time, and its verdict serves for a second, however many callers ask.
+final class CommitProbe {
+    private static final long TIMEOUT_NANOS = 2_000_000_000L;
+    private static final long VALID_NANOS = 1_000_000_000L;
+
+    private final Env env;
+    private final TransactionManager transactions;
+    private final ByteSlice key;
+    private final Cancellation closing = new Cancellation();
+
+    /// Guarded by this object's monitor.
+    private @Nullable Attempt last;
+
+    private record Attempt(long beganNanos, Promise<Verdict> verdict) {}
+
+    private record Verdict(long nanos, @Nullable String problem) {}
+
+    CommitProbe(Env env, TransactionManager transactions) {
+        this.env = env;
+        this.transactions = transactions;
+        key = ByteSlice.utf8("h" + env.node().value());
+    }
+
+    /// Why the node cannot commit; null if it can. Waits at most two seconds.
+    @Nullable String problem() {
+        Attempt attempt = current();
+        long leftNanos = attempt.beganNanos() + TIMEOUT_NANOS - env.clock().nanos();
+        Verdict verdict = attempt.verdict().await(env, leftNanos);
+        return verdict == null ? "a test commit did not finish within 2 s" : verdict.problem();
+    }
+
+    void close() {
+        closing.cancel("the node is stopping");
+    }
+
+    private synchronized Attempt current() {
+        long nowNanos = env.clock().nanos();
+        Attempt attempt = last;
+        Verdict verdict = attempt == null ? null : attempt.verdict().peek();
+        if (attempt == null || (verdict != null && nowNanos - verdict.nanos() > VALID_NANOS)) {
+            Promise<Verdict> next = new Promise<>();
+            attempt = new Attempt(nowNanos, next);
+            last = attempt;
+            env.tasks().start("commit-probe", () -> closing.run(env, () -> probe(next)));
+        }
+        return attempt;
+    }
+
+    private void probe(Promise<Verdict> verdict) {
+        String problem = "a test commit failed; see the node's log";
+        try {
+            commit();
+            problem = null;
+        } catch (QuorateException failure) {
+            problem = "a test commit failed: " + failure.message();
+        } finally {
+            verdict.complete(new Verdict(env.clock().nanos(), problem));
+        }
+    }
+
+    private void commit() {
+        Transaction transaction =
+                transactions.begin(
+                        new TransactionOptions(
+                                Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, true, 0));
+        try {
+            transaction.delete(key);
+            transaction.commit(Timestamp.MAX);
+        } catch (RuntimeException failure) {
+            transaction.rollback();
+            throw failure;
+        }
+    }
+}

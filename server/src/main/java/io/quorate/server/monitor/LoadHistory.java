@@ -1,0 +1,116 @@
+package io.quorate.server.monitor;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.env.Tasks.Task;
+import io.quorate.server.monitor.NodeLoad.Second;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Samples this node's statements once a second, keeps five minutes of samples, and serves them to other nodes.
+final class LoadHistory {
+    static final int SECONDS_MAX = 300;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long CALL_NANOS = 500_000_000L;
+
+    private final Env env;
+    private final long startNanos;
+    private final long startSecond;
+    private final Promise<Boolean> closed = new Promise<>();
+    private final Task sampler;
+
+    /// Newest first. Guarded by this object's monitor.
+    private final Deque<Second> seconds = new ArrayDeque<>();
+
+    private final AtomicLong sampled = new AtomicLong();
+
+    LoadHistory(Env env) {
+        this.env = env;
+        startNanos = env.clock().nanos();
+        startSecond = env.clock().wallMillis() / 1000;
+        env.network().serve(NodeLoad.SERVICE, (_, count) -> own(count));
+        sampler = env.tasks().start("load-history", this::sample);
+    }
+
+    /// When the newest sample ended, in seconds since 1970, counted from the wall clock at the start.
+    long newestSecond() {
+        return startSecond + sampled.get();
+    }
+
+    /// Asks the nodes at once. Those that do not answer within half a second are left out.
+    Map<NodeId, NodeLoad> of(List<NodeId> nodes, int count) {
+        Map<NodeId, Promise<CallResult<NodeLoad>>> calls = new TreeMap<>();
+        for (NodeId node : nodes) {
+            Promise<CallResult<NodeLoad>> call = new Promise<>();
+            calls.put(node, call);
+            env.tasks()
+                    .start(
+                            "load-call",
+                            () ->
+                                    call.complete(
+                                            env.network()
+                                                    .call(
+                                                            node,
+                                                            NodeLoad.SERVICE,
+                                                            count,
+                                                            CALL_NANOS)));
+        }
+        long deadlineNanos = env.clock().nanos() + CALL_NANOS;
+        Map<NodeId, NodeLoad> loads = new TreeMap<>();
+        calls.forEach((node, call) -> {
+            if (call.await(env, deadlineNanos - env.clock().nanos())
+                    instanceof CallResult.Answered<NodeLoad>(NodeLoad load)) {
+                loads.put(node, load);
+            }
+        });
+        return loads;
+    }
+
+    void close() {
+        closed.complete(true);
+        sampler.join();
+    }
+
+    private NodeLoad own(int count) {
+        return new NodeLoad(
+                env.metrics().snapshot().getOrDefault("quorate_pgwire_connections_open", 0L),
+                newest(count));
+    }
+
+    private synchronized List<Second> newest(int count) {
+        return seconds.stream().limit(count).toList();
+    }
+
+    /// After a pause of the process, the missed samples follow at once and are empty.
+    private void sample() {
+        Second before = totals();
+        while (closed.await(
+                        env, startNanos + (sampled.get() + 1) * SECOND_NANOS - env.clock().nanos())
+                == null) {
+            Second now = totals();
+            add(now.minus(before));
+            before = now;
+        }
+    }
+
+    private synchronized void add(Second second) {
+        seconds.addFirst(second);
+        if (seconds.size() > SECONDS_MAX) {
+            seconds.removeLast();
+        }
+        sampled.incrementAndGet();
+    }
+
+    private Second totals() {
+        return new Second(
+                env.metrics().latency("quorate_sql_statement_seconds").counts(),
+                env.metrics().counter("quorate_sql_statement_errors_total").sum());
+    }
+}

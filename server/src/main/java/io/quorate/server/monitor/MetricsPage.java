@@ -1,0 +1,53 @@
+package io.quorate.server.monitor;
+
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.quorate.server.net.http.Response;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/// `/metrics`: those of a node and of its JVM, as Prometheus text or OpenMetrics.
+public final class MetricsPage {
+    /// Made at the first scrape, since loading the JVM's management beans would delay the start. Guarded by this
+    /// object's monitor.
+    private @Nullable PrometheusRegistry process;
+
+    /// @param node null while it starts
+    /// @param accept the request's header
+    public Response render(@Nullable NodeMonitor node, String accept) {
+        MetricSnapshots.Builder all = MetricSnapshots.builder();
+        process().scrape().forEach(all::metricSnapshot);
+        if (node != null) {
+            node.metrics().forEach(all::metricSnapshot);
+        }
+        ExpositionFormatWriter writer = OpenMetricsTextFormatWriter.create();
+        if (!writer.accepts(accept)) {
+            writer = PrometheusTextFormatWriter.create();
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            writer.write(out, all.build());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return Response.of(200, writer.getContentType(), out.toByteArray());
+    }
+
+    private synchronized PrometheusRegistry process() {
+        if (process == null) {
+            process = new PrometheusRegistry();
+            JvmMemoryMetrics.builder().register(process);
+            JvmGarbageCollectorMetrics.builder().register(process);
+            ProcessMetrics.builder().register(process);
+        }
+        return process;
+    }
+}

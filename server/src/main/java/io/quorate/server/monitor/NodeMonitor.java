@@ -1,0 +1,130 @@
+package io.quorate.server.monitor;
+
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.metrics.Latency;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.server.monitor.NodeLoad.Second;
+import io.quorate.sql.QuorateSql;
+import io.quorate.txn.api.TransactionManager;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A running node as its HTTP port sees it. Only [#sql] needs a majority of the cluster to answer.
+public final class NodeMonitor implements AutoCloseable {
+    private final Env env;
+    private final QuorateSql sql;
+    private final Supplier<List<NodeStatus>> nodes;
+    private final BooleanSupplier servesClients;
+    private final CommitProbe probe;
+    private final LoadHistory history;
+
+    public NodeMonitor(
+            Env env,
+            QuorateSql sql,
+            TransactionManager transactions,
+            Supplier<List<NodeStatus>> nodes,
+            BooleanSupplier servesClients) {
+        this.env = env;
+        this.sql = sql;
+        this.nodes = nodes;
+        this.servesClients = servesClients;
+        probe = new CommitProbe(env, transactions);
+        history = new LoadHistory(env);
+    }
+
+    public QuorateSql sql() {
+        return sql;
+    }
+
+    /// Why clients should go elsewhere; null if the node accepts them and can commit. Waits at most two seconds.
+    public @Nullable String whyNotReady() {
+        return servesClients.getAsBoolean()
+                ? probe.problem()
+                : "the node does not accept SQL clients";
+    }
+
+    /// @param seconds how much history is wanted; there are five minutes at most
+    public Overview overview(int seconds) {
+        String problem = whyNotReady();
+        List<NodeStatus> members =
+                nodes.get().stream().filter(status -> status.node().isMember()).toList();
+        long newestSecond = history.newestSecond();
+        Map<NodeId, NodeLoad> loads =
+                history.of(
+                        members.stream()
+                                .filter(status ->
+                                        status.liveness() == NodeStatus.Liveness.LIVE
+                                                || status.node().id().equals(env.node()))
+                                .map(status -> status.node().id())
+                                .toList(),
+                        Math.clamp(seconds, 1, LoadHistory.SECONDS_MAX));
+        List<Overview.Node> described =
+                members.stream()
+                        .map(status -> describe(status, loads.get(status.node().id())))
+                        .toList();
+        int self = env.node().value();
+        return new Overview(
+                self,
+                Health.of(self, described, problem),
+                described,
+                points(loads.values(), newestSecond));
+    }
+
+    @Override
+    public void close() {
+        probe.close();
+        history.close();
+    }
+
+    MetricSnapshots metrics() {
+        return env.metrics().scrape();
+    }
+
+    private static Overview.Node describe(NodeStatus status, @Nullable NodeLoad load) {
+        NodeRecord node = status.node();
+        boolean isLive = status.liveness() == NodeStatus.Liveness.LIVE;
+        return new Overview.Node(
+                node.id().value(),
+                node.address(),
+                node.zone(),
+                node.state().label(),
+                status.liveness().name().toLowerCase(Locale.ROOT),
+                isLive ? status.replicas() : null,
+                isLive ? status.leaders() : null,
+                isLive ? status.load() : null,
+                load == null ? null : load.connections(),
+                load == null || load.seconds().isEmpty()
+                        ? null
+                        : load.seconds().getFirst().count());
+    }
+
+    /// Aligns the samples by their age, so the nodes' clocks need not agree.
+    private static List<Overview.Point> points(Collection<NodeLoad> loads, long newestSecond) {
+        int count = loads.stream().mapToInt(load -> load.seconds().size()).max().orElse(0);
+        List<Overview.Point> points = new ArrayList<>();
+        for (int age = count - 1; age >= 0; age--) {
+            Second sum = Second.idle();
+            for (NodeLoad load : loads) {
+                sum = age < load.seconds().size() ? sum.plus(load.seconds().get(age)) : sum;
+            }
+            boolean isIdle = sum.count() == 0;
+            points.add(
+                    new Overview.Point(
+                            newestSecond - age,
+                            sum.count(),
+                            sum.errors(),
+                            isIdle ? null : Latency.quantile(sum.statements(), 0.5),
+                            isIdle ? null : Latency.quantile(sum.statements(), 0.99)));
+        }
+        return points;
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.server.monitor;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster as one node sees it.
+///
+/// @param node the one that was asked
+/// @param load a point per second, oldest first, summed over the nodes that answered
+public record Overview(int node, Health health, List<Node> nodes, List<Point> load) {
+
+    /// A member of the cluster. The figures are null if it does not answer.
+    ///
+    /// @param state its membership, such as `active` or `decommissioning`
+    /// @param liveness `live`, `unreachable` or `dead`
+    /// @param requests region requests per second
+    /// @param statements per second
+    public record Node(
+            int id,
+            String address,
+            String zone,
+            String state,
+            String liveness,
+            @Nullable Integer replicas,
+            @Nullable Integer leaders,
+            @Nullable Long requests,
+            @Nullable Long connections,
+            @Nullable Long statements) {}
+
+    /// The statements that finished in one second. Latencies are in seconds, and null if there were none.
+    ///
+    /// @param time in seconds since 1970
+    public record Point(
+            long time, long statements, long errors, @Nullable Double p50, @Nullable Double p99) {}
+}

@@ -1,0 +1,52 @@
+// A line chart of the last one to five minutes.
+import {h} from './dom.js';
+
+export const SECONDS_MAX = 300;
+
+// Points are {time, ...}, a second apart and oldest first. Series are {key, label, tone, filled}; a null value is a
+// gap. Bands are {from, to} in the points' time.
+export function chart(points, series, format, {bands = [], topMin = 2} = {}) {
+  const end = points.at(-1)?.time ?? 0;
+  const span = Math.min(SECONDS_MAX, Math.max(60, Math.ceil((end - (points[0]?.time ?? 0)) / 60) * 60));
+  const shown = points.filter(point => point.time >= end - span);
+  const top = roundUp(Math.max(topMin, ...shown.flatMap(point => series.map(({key}) => point[key] ?? 0))));
+  const x = time => Math.max(0, 100 * (1 - (end - time) / span));
+  const y = value => 100 * (1 - value / top);
+
+  const lines = series.map(({key, tone, filled}) => {
+    const runs = unbroken(shown, key).map(run => run.map(point => [x(point.time), y(point[key])]));
+    const through = run => run.map(pair => pair.map(value => value.toFixed(2)).join(' ')).join('L');
+    return [
+      filled && h(`path.area.${tone}`, {d: runs.map(run => `M${through(run)}V100H${run[0][0]}Z`).join('')}),
+      h(`path.${tone}`, {d: runs.map(run => `M${through(run)}h0`).join('')}),
+    ];
+  });
+  const ago = seconds => seconds % 60 ? `${seconds} s ago` : `${seconds / 60} min ago`;
+  return h('div.chart',
+    h('div.y', [top, top / 2, 0].map(value => h('span', format(value)))),
+    h('svg', {viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img',
+      'aria-label': `Chart of ${series.map(each => each.label).join(' and ')}`},
+      h('path.rule', {d: 'M0 0H100M0 50H100M0 100H100'}),
+      bands.map(({from, to}) =>
+        h('rect', {x: x(from), width: Math.max(0, x(Math.min(to, end)) - x(from)), height: 100})),
+      lines),
+    h('div.x', h('span', ago(span)), h('span', ago(span / 2)), h('span', 'now')));
+}
+
+export const legend = series => h('span.row', series.map(({label, tone}) => h('span', h(`span.dot.${tone}`), label)));
+
+function unbroken(points, key) {
+  const runs = [];
+  let previous = -Infinity;
+  for (const point of points.filter(each => each[key] != null)) {
+    if (point.time - previous > 1) runs.push([]);
+    runs.at(-1).push(point);
+    previous = point.time;
+  }
+  return runs;
+}
+
+function roundUp(value) {
+  const decade = 10 ** Math.floor(Math.log10(value));
+  return [1, 2, 4, 6, 8, 10].map(step => step * decade).find(top => top >= value) ?? value;
+}

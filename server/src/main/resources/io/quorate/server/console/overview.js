@@ -1,0 +1,58 @@
+import {get} from './api.js';
+import {chart, legend, SECONDS_MAX} from './chart.js';
+import {h} from './dom.js';
+import {card, count, decimal, duration, nodeName, nodeState, sum, table, tiles} from './parts.js';
+
+const TONES = {HEALTHY: 'good', DEGRADED: 'warn', UNAVAILABLE: 'bad'};
+const THROUGHPUT = [
+  {key: 'statements', label: 'statements', tone: 'accent', filled: true},
+  {key: 'errors', label: 'errors', tone: 'bad'},
+];
+const LATENCY = [{key: 'p50', label: 'median', tone: 'accent'}, {key: 'p99', label: 'p99', tone: 'warn'}];
+
+// Kept here, so that a node's past stays in the charts when the node is lost.
+let points = [];
+let loadedAt = -Infinity;
+
+async function load() {
+  const seconds = Math.min(SECONDS_MAX, Math.ceil((performance.now() - loadedAt) / 1000) + 2);
+  const began = performance.now();
+  const overview = await get(`overview?seconds=${seconds}`);
+  loadedAt = began;
+  const newest = points.at(-1)?.time ?? 0;
+  points = [...points, ...overview.load.filter(point => point.time > newest)].slice(-SECONDS_MAX);
+  return overview;
+}
+
+function render({node, health, nodes}) {
+  const recent = points.slice(-5);
+  const rate = key => recent.length ? sum(recent, point => point[key]) / recent.length : null;
+  const busy = recent.findLast(point => point.statements > 0);
+  return [
+    h(`section.card.banner.${TONES[health.level]}`, {role: 'status'},
+      h('div', h('h1', health.headline), h('p', health.details.join(' '))),
+      h('span.note', `as seen by node ${node}`)),
+    tiles([
+      ['Statements per second', decimal(rate('statements'))],
+      ['Median latency', duration(busy?.p50)],
+      ['p99 latency', duration(busy?.p99)],
+      ['Errors per second', decimal(rate('errors'))],
+      ['Connections', count(sum(nodes, each => each.connections))],
+    ]),
+    h('div.grid.wide',
+      card('Throughput per second', legend(THROUGHPUT), chart(points, THROUGHPUT, count)),
+      card('Statement latency', legend(LATENCY), chart(points, LATENCY, duration, {topMin: 1e-3}))),
+    card('Nodes', 'Replicas and leaders include the timestamp oracle', table([
+      {title: 'Node', cell: each => nodeName(each.id)},
+      {title: 'Status', cell: nodeState},
+      nodes.some(each => each.address) && {title: 'Address', cell: each => each.address},
+      nodes.some(each => each.zone) && {title: 'Zone', cell: each => each.zone},
+      {title: 'Statements/s', kind: 'number', cell: each => count(each.statements)},
+      {title: 'Connections', kind: 'number', cell: each => count(each.connections)},
+      {title: 'Replicas', kind: 'number', cell: each => count(each.replicas)},
+      {title: 'Leaders', kind: 'number', cell: each => count(each.leaders)},
+    ].filter(Boolean), nodes)),
+  ];
+}
+
+export default {title: 'Overview', load, render};

@@ -1,0 +1,100 @@
+import {ApiError, get} from './api.js';
+import {h} from './dom.js';
+import {
+  badge, bytes, card, count, empty, expander, fact, meter, nodeColor, nodeName, nodeState, numbers, plural, sum, table,
+} from './parts.js';
+
+const ROWS_MAX = 200;
+const STRIP_MAX = 60;
+const expanded = expander();
+
+// The nodes are worth showing even while the cluster cannot list its regions.
+async function load() {
+  const [{nodes}, rows] = await Promise.all([get('overview'), get('regions').catch(error => {
+    if (error.status !== 503) throw error;
+    return error;
+  })]);
+  return rows instanceof ApiError ? {nodes, problem: rows.message} : {nodes, tables: byTable(rows)};
+}
+
+function byTable(rows) {
+  const regions = rows.map(row => ({...row, replicas: numbers(row.replicas)}));
+  return [...Map.groupBy(regions, row => JSON.stringify([row.database, row.schema, row.table]))]
+    .map(([key, own]) => ({...own[0], key, regions: own, requests: sum(own, region => region.requests)}))
+    .sort((a, b) => (a.table == null) - (b.table == null) || a.key.localeCompare(b.key));
+}
+
+function nodeCard(node) {
+  return h('section.card',
+    h('div.title', h('div.row', h('h2', nodeName(node.id)), nodeState(node)),
+      h('span.note', [node.address, node.zone].filter(Boolean).join(' · '))),
+    h('div.facts',
+      fact('Replicas', count(node.replicas)),
+      fact('Leaders', count(node.leaders)),
+      fact('Requests/s', count(node.requests))));
+}
+
+function tableName(each) {
+  if (each.table == null) return h('span.muted', 'Regions without a table');
+  return [each.schema === 'public' ? each.table : `${each.schema}.${each.table}`, ' ', h('span.note', each.database)];
+}
+
+function strip(regions) {
+  return h('div.strip', regions.slice(0, STRIP_MAX).map(({region, leader}) =>
+    h(`span.${leader == null ? 'bad' : nodeColor(leader)}`,
+      {title: `Region ${region}: ${leader == null ? 'no leader' : `led by node ${leader}`}`})),
+    regions.length > STRIP_MAX && '…');
+}
+
+function condition(regions, nodes) {
+  const live = new Set(nodes.filter(node => node.liveness === 'live').map(node => node.id));
+  const leaderless = regions.filter(region => region.leader == null).length;
+  const short = regions.filter(region => region.replicas.some(id => !live.has(id))).length;
+  if (leaderless) return badge('bad', `${leaderless} without a leader`);
+  if (short) return badge('warn', `${short} under-replicated`);
+  return badge('good', 'available');
+}
+
+function regionTable(regions, nodes) {
+  const replica = (region, id) => region.replicas.includes(id) && h('span.note',
+    h(`span.dot.${nodeColor(id)}${region.leader === id ? '' : '.hollow'}`), region.leader === id ? 'leader' : 'follower');
+  return [table([
+    {title: 'Region', cell: region => region.region},
+    {title: 'First key', kind: 'fill', cell: region => h('code', region.start_key ?? '–')},
+    ...nodes.map(({id}) => ({title: `Node ${id}`, cell: region => replica(region, id)})),
+    {title: 'Tables', kind: 'number', cell: region => count(region.tables)},
+    {title: 'Size', kind: 'number', cell: region => bytes(region.bytes)},
+    {title: 'Requests/s', kind: 'number', cell: region => count(region.requests)},
+  ], regions.slice(0, ROWS_MAX)), regions.length > ROWS_MAX && empty('SHOW REGIONS lists the rest.')];
+}
+
+function tablesTable(tables, nodes) {
+  const busiest = Math.max(1, ...tables.map(each => each.requests));
+  const cutoff = tables.map(each => each.requests).sort((a, b) => b - a)[ROWS_MAX] ?? -1;
+  const listed = new Set([...tables.filter(each => each.requests > cutoff), ...tables].slice(0, 2 * ROWS_MAX));
+  const onNode = (regions, id) => [
+    count(regions.filter(region => region.leader === id).length),
+    h('span.muted', ` / ${regions.filter(region => region.replicas.includes(id)).length}`),
+  ];
+  return [table([
+    {title: 'Table', cell: each => expanded.button(each.key, tableName(each))},
+    {title: 'Regions, by leader', cell: each => strip(each.regions)},
+    {title: 'Status', cell: each => h('span', condition(each.regions, nodes), ' ',
+      each.regions.some(region => region.tables > 1) && badge('muted', 'shares a region'))},
+    ...nodes.map(({id}) => ({title: nodeName(id), kind: 'number', cell: each => onNode(each.regions, id)})),
+    {title: 'Size', kind: 'number', cell: each => bytes(sum(each.regions, region => region.bytes))},
+    {title: 'Requests/s', kind: 'number', cell: each => [count(each.requests), meter(each.requests / busiest)]},
+  ], tables.filter(each => listed.has(each)), each => expanded.has(each.key) && regionTable(each.regions, nodes)),
+  tables.length > listed.size && empty(`${plural(tables.length - listed.size, 'quieter table')} left out.`)];
+}
+
+function render({nodes, tables, problem}) {
+  return [
+    h('div.grid.medium', nodes.map(nodeCard)),
+    card('Regions by table',
+      'Leaders / replicas per node. Requests are of the last second. A shared region counts whole for each table.',
+      problem ? empty(`The regions cannot be listed: ${problem}.`) : tablesTable(tables, nodes)),
+  ];
+}
+
+export default {title: 'Nodes and regions', load, render, actions: {toggle: expanded.toggle}};

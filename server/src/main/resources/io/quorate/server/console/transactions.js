@@ -1,0 +1,68 @@
+import {get} from './api.js';
+import {h} from './dom.js';
+import {badge, card, count, duration, empty, numbers, table, tiles} from './parts.js';
+
+const ROWS_MAX = 100;
+
+function lockName({locktype, mode, relation}) {
+  if (locktype === 'transactionid') return 'a row lock';
+  if (locktype === 'advisory') return 'an advisory lock';
+  return locktype === 'relation' ? `${mode} on ${relation}` : 'a catalog lock';
+}
+
+function stateBadge(session, isWaiting) {
+  if (isWaiting) return badge('bad', 'waiting');
+  return session.state && badge(session.state === 'active' ? 'good' : 'warn', session.state);
+}
+
+// Each session appears once, below the first blocker that reaches it. A deadlock has no root, so any member is one.
+function waitTree(waits, sessions) {
+  const placed = new Set();
+  const item = pid => {
+    placed.add(pid);
+    const session = sessions.get(pid) ?? {};
+    const wait = waits.get(pid);
+    const waiters = [...waits.values()].filter(each => !placed.has(each.pid) && each.blockers.includes(pid));
+    waiters.forEach(each => placed.add(each.pid));
+    const what = wait
+      ? `waits for ${lockName(wait)}, blocked by ${wait.blockers.join(', ') || 'a transaction that is ending'}`
+      : 'holds the lock';
+    const since = wait ? session.stateSeconds : session.seconds;
+    return h('li',
+      h('div',
+        h('div.row', h('strong', `Session ${pid}`), stateBadge(session, wait), h('span', what),
+          h('span.note', [session.user, session.application,
+            since != null && `${wait ? 'statement' : 'transaction'} began ${duration(since)} ago`].filter(Boolean).join(' · '))),
+        h('code.muted', session.query)),
+      waiters.length > 0 && h('ul', waiters.map(each => item(each.pid))));
+  };
+  const roots = [...waits.values()].flatMap(wait => wait.blockers).filter(pid => !waits.has(pid));
+  return h('ul.waits', [...roots, ...waits.keys()].map(pid => !placed.has(pid) && item(pid)));
+}
+
+function render(data) {
+  const sessions = new Map(data.sessions.map(session => [session.pid, session]));
+  const waits = new Map(data.waits.map(wait => [wait.pid, {...wait, blockers: numbers(wait.blockers)}]));
+  const open = data.sessions.filter(session => session.seconds != null);
+  return [
+    tiles([
+      ['Waiting for a lock', count(waits.size)],
+      ['Open transactions', count(open.length)],
+      ['Idle in a transaction', count(open.filter(session => session.state !== 'active').length)],
+      ['Oldest transaction', duration(open[0]?.seconds)],
+      ['Sessions', count(sessions.size)],
+    ]),
+    card('Lock waits', waits.size > 0 && ['To end a blocker, run ', h('code', 'SELECT pg_terminate_backend(session)')],
+      waits.size === 0 ? empty('No session waits for a lock.') : waitTree(waits, sessions)),
+    card('Open transactions', 'Oldest first, from all nodes', open.length === 0 ? empty('No transaction is open.') : table([
+      {title: 'Session', cell: session => session.pid},
+      {title: 'User', cell: session => session.user},
+      {title: 'Database', cell: session => session.database},
+      {title: 'State', cell: session => stateBadge(session, waits.has(session.pid))},
+      {title: 'Age', kind: 'number', cell: session => duration(session.seconds)},
+      {title: 'Current or last statement', kind: 'fill', cell: ({query}) => h('code', {title: query}, query)},
+    ], open.slice(0, ROWS_MAX))),
+  ];
+}
+
+export default {title: 'Transactions', load: () => get('transactions'), render};

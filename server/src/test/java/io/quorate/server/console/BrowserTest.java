@@ -1,0 +1,143 @@
+package io.quorate.server.console;
+
+import static io.quorate.server.console.ServedCluster.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.cli.QuorateCommand;
+import java.io.BufferedReader;
+import java.io.PipedReader;
+import java.io.PipedWriter;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The console's pages in Chromium. Needs `chromedriver` on the PATH.
+@Timeout(400)
+@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+final class BrowserTest {
+    private static final String MARKUP = "<img id=injected src=icon.svg>";
+
+    @TempDir private Path directory;
+
+    @Test
+    void aUserLogsInAndSeesNamesAndSqlAsText() throws Exception {
+        String table = '"' + MARKUP + '"';
+        try (ServedCluster cluster = new ServedCluster(directory);
+                Connection holder = cluster.connect(0, "quorate", "");
+                Browser browser = new Browser()) {
+            run(
+                    holder,
+                    "CREATE TABLE " + table + " (id int PRIMARY KEY, v text)",
+                    "CREATE TABLE orders (id int PRIMARY KEY, customer int, total numeric)",
+                    "INSERT INTO " + table + " VALUES (1, 'a')",
+                    "INSERT INTO orders SELECT i, i % 7, i FROM generate_series(1, 500) i",
+                    "ALTER TABLE orders SPLIT AT (100), (200), (300), (400)",
+                    "ALTER TABLE orders SCATTER",
+                    "SELECT customer, sum(total) FROM orders o JOIN "
+                            + table
+                            + " m ON m.id = customer WHERE total > 5 GROUP BY 1",
+                    "ALTER ROLE quorate PASSWORD 'secret'");
+
+            browser.open("http://127.0.0.1:" + cluster.port());
+            browser.await("Use a SQL user");
+            browser.type("//input[@name='password']", "wrong\n");
+            browser.await("the password is wrong");
+            browser.screenshot("login");
+            browser.type("//input[@name='password']", "secret\n");
+            assertThat(browser.await("The cluster is healthy"))
+                    .contains("Node 3")
+                    .doesNotContain("Bank");
+
+            browser.click("//a[.='Nodes and regions']");
+            browser.click("//button[contains(., 'orders')]");
+            browser.await("orders/400");
+            assertShownAsText(browser, "regions");
+
+            browser.click("//a[.='Statements']");
+            browser.click("//button[contains(., 'SELECT customer')]");
+            assertThat(browser.await("Recent plan")).contains("Scan on orders");
+            assertShownAsText(browser, "statements");
+
+            try (Connection other = cluster.connect(1, "quorate", "secret")) {
+                String update = "UPDATE " + table + " SET v = 'b' WHERE id = 1";
+                run(holder, "BEGIN", update);
+                FutureTask<List<String>> waiter =
+                        new FutureTask<>(() -> run(other, "BEGIN", update, "COMMIT"));
+                Thread.ofVirtual().start(waiter);
+                browser.click("//a[.='Transactions']");
+                browser.await("holds the lock");
+                assertShownAsText(browser, "transactions");
+                run(holder, "COMMIT");
+                waiter.get();
+                browser.await("No session waits for a lock");
+            }
+
+            browser.click("//button[.='Log out']");
+            assertThat(browser.await("Use a SQL user")).doesNotContain("Lock waits");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    void theBankKeepsItsTotalThroughEachButton() throws Exception {
+        PipedReader printed = new PipedReader(1 << 20);
+        PrintWriter out = new PrintWriter(new PipedWriter(printed));
+        FutureTask<Integer> demo =
+                new FutureTask<>(() -> {
+                    try (out) {
+                        return QuorateCommand.run(
+                                out,
+                                "demo",
+                                "bank",
+                                "--console",
+                                "--seconds=300",
+                                "--workers=4",
+                                "--data=" + directory);
+                    }
+                });
+        Thread.ofPlatform().start(demo);
+        String url =
+                new BufferedReader(printed)
+                        .lines()
+                        .filter(line -> line.contains("http://"))
+                        .findFirst()
+                        .orElseThrow();
+        try (Browser browser = new Browser()) {
+            browser.open(url.substring(url.indexOf("http://")));
+            browser.await("The 16 accounts hold 16,000");
+
+            browser.click("//button[@aria-label='Kill node 1']");
+            browser.await("killed");
+            browser.click("//button[@aria-label='Pause node 2' and not(@disabled)]");
+            browser.await("paused");
+            browser.click("//button[@aria-label='Partition node 3' and not(@disabled)]");
+            browser.click("//a[.='Overview']");
+            browser.await("Node 3 is not answering");
+            browser.screenshot("overview");
+            browser.await("The cluster is healthy");
+
+            browser.click("//a[.='Bank']");
+            browser.await("partitioned");
+            browser.screenshot("bank");
+            assertThat(browser.await("found the opening total of 16,000"))
+                    .doesNotContain("did not");
+            assertThat(browser.errors()).isEmpty();
+            browser.click("//button[starts-with(., 'Finish')]");
+            assertThat(demo.get()).isZero();
+        } finally {
+            demo.cancel(true);
+        }
+    }
+
+    private static void assertShownAsText(Browser browser, String page) throws Exception {
+        browser.await(MARKUP);
+        assertThat(browser.evaluate("document.getElementById('injected')").isNull()).isTrue();
+        browser.screenshot(page);
+    }
+}

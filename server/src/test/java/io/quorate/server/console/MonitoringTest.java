@@ -1,0 +1,245 @@
+package io.quorate.server.console;
+
+import static io.quorate.server.console.ServedCluster.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+
+/// Statistics, metrics, health and the console's API on a cluster whose superuser has a password.
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class MonitoringTest {
+    private static final List<String> PAGES =
+            List.of("session", "overview", "regions", "statements", "transactions");
+
+    private ServedCluster cluster;
+    private Connection first;
+    private Connection second;
+    private String superuser;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException, SQLException {
+        cluster = new ServedCluster(directory);
+        first = cluster.connect(0, "quorate", "");
+        assertThat(cluster.get("/api/session").json().get("loggedIn").asBoolean()).isFalse();
+        run(
+                first,
+                "CREATE TABLE t (id int PRIMARY KEY, v text)",
+                "INSERT INTO t SELECT i, 'v' FROM generate_series(1, 10) i",
+                "ALTER TABLE t SPLIT AT (5)",
+                "CREATE ROLE ann LOGIN PASSWORD 'secret ann'",
+                "ALTER ROLE quorate PASSWORD 'secret'");
+        second = cluster.connect(1, "quorate", "secret");
+        superuser = logIn("quorate", "secret");
+    }
+
+    @AfterAll
+    void stop() throws SQLException {
+        first.close();
+        second.close();
+        cluster.close();
+    }
+
+    @Test
+    void statementsAreSummedOverNodesWithoutTheirValues() throws SQLException, IOException {
+        for (int i = 0; i < 4; i++) {
+            run(
+                    i % 2 == 0 ? first : second,
+                    "SELECT v FROM t WHERE id <= " + i + " AND v <> 'secret'");
+        }
+        run(first, "INSERT INTO t VALUES (20, 'secret')");
+        assertThatThrownBy(() -> run(second, "INSERT INTO t VALUES (20, 'secret')"))
+                .hasMessageContaining("duplicate key");
+        first.unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyIn("COPY t FROM STDIN", new StringReader("21\ta\n22\tb\n"));
+        first.setAutoCommit(false);
+        try (PreparedStatement partial = first.prepareStatement("SELECT id FROM t ORDER BY id")) {
+            partial.setFetchSize(3);
+            assertThat(partial.executeQuery().next()).isTrue();
+        }
+        first.setAutoCommit(true);
+
+        assertThat(run(second, "SELECT query, calls, rows, errors FROM pg_stat_statements"))
+                .contains(
+                        "SELECT v FROM t WHERE id <= $1 AND v <> $2|4|6|0",
+                        "INSERT INTO t VALUES ($1, $2)|1|1|1",
+                        "COPY t FROM STDIN|1|2|0",
+                        "SELECT id FROM t ORDER BY id|1|3|0",
+                        "ALTER ROLE quorate PASSWORD $1|1|0|0");
+        assertThat(run(first, "SELECT * FROM pg_stat_statements"))
+                .noneMatch(row -> row.contains("secret"))
+                .anyMatch(row ->
+                        row.contains("Filter: (t.v <> ?)") || row.contains("Filter: (t.v <> $2)"));
+
+        String copies = "FROM pg_stat_statements WHERE query LIKE 'COPY%'";
+        run(
+                second,
+                "CREATE EXTENSION pg_stat_statements",
+                "SELECT pg_stat_statements_reset(0, 0, queryid) " + copies);
+        assertThat(run(second, "SELECT count(*) " + copies)).containsExactly("0");
+        assertThat(run(second, "SELECT query FROM pg_stat_statements"))
+                .contains("INSERT INTO t VALUES ($1, $2)");
+    }
+
+    @Test
+    void aPlanThatWouldPrintHugeIsCut() throws SQLException {
+        String query = "SELECT id * 0 AS x FROM t";
+        for (int depth = 0; depth < 32; depth++) {
+            query = "SELECT x + x AS x FROM (" + query + " LIMIT " + (100 + depth) + ") s";
+        }
+        assertThat(run(first, query + " ORDER BY 1")).contains("0");
+        assertThat(
+                        run(
+                                first,
+                                "SELECT length(plan) < 5000 FROM pg_stat_statements WHERE query LIKE 'SELECT x + x%'"))
+                .containsExactly("t");
+    }
+
+    @Test
+    void otherUsersSeeOnlyTheirOwnTexts() throws SQLException, IOException {
+        String texts =
+                "SELECT DISTINCT query, queryid, plan FROM pg_stat_statements WHERE userid = 10";
+        try (Connection ann = cluster.connect(2, "ann", "secret ann")) {
+            assertThat(run(ann, texts)).containsExactly("<insufficient privilege>|null|null");
+            assertThatThrownBy(() -> run(ann, "SELECT pg_stat_statements_reset()"))
+                    .hasMessageContaining("permission denied");
+            String login = logIn("ann", "secret ann");
+            assertThat(cluster.get("/api/statements", login).body())
+                    .contains("SELECT DISTINCT query")
+                    .doesNotContain("CREATE TABLE");
+            assertThat(cluster.get("/api/overview", login).status()).isEqualTo(403);
+            assertThat(cluster.get("/api/regions", login).status()).isEqualTo(403);
+
+            run(first, "GRANT pg_monitor TO ann");
+            assertThat(run(ann, texts)).anyMatch(row -> row.startsWith("CREATE TABLE"));
+            assertThat(cluster.get("/api/overview", login).status()).isEqualTo(200);
+            assertThat(cluster.get("/api/regions", login).json().findValues("start_key"))
+                    .isNotEmpty()
+                    .allMatch(JsonNode::isNull);
+        }
+    }
+
+    @Test
+    void everyPageNeedsALoginThatIsStillValid() throws SQLException, IOException {
+        for (String page : PAGES) {
+            assertThat(cluster.get("/api/" + page).status()).isEqualTo(401);
+            assertThat(cluster.get("/api/" + page, "Authorization: Bearer x").status())
+                    .isEqualTo(401);
+            assertThat(cluster.get("/api/" + page, superuser).status()).isEqualTo(200);
+        }
+        assertThat(tryLogin("quorate", "").status()).isEqualTo(401);
+        assertThat(tryLogin("quorate", "wrong").body())
+                .isEqualTo(tryLogin("nobody", "wrong").body());
+        assertThat(cluster.post("/api/login", "[").status()).isEqualTo(400);
+
+        run(first, "CREATE ROLE bob LOGIN PASSWORD 'secret'");
+        String login = logIn("bob", "secret");
+        cluster.post("/api/logout", "{}", login);
+        assertThat(cluster.get("/api/session", login).status()).isEqualTo(401);
+        for (String change :
+                List.of("NOLOGIN", "VALID UNTIL '2001-01-01'", "PASSWORD 'secret 2'")) {
+            login = logIn("bob", "secret");
+            run(first, "ALTER ROLE bob " + change);
+            assertThat(cluster.get("/api/session", login).status()).as(change).isEqualTo(401);
+            assertThat(tryLogin("bob", "secret").status()).as(change).isEqualTo(401);
+            run(first, "ALTER ROLE bob LOGIN VALID UNTIL 'infinity'");
+        }
+    }
+
+    @Test
+    void aReadyNodeServesItsMetricsAndItsCluster() throws IOException, SQLException {
+        assertThat(cluster.get("/health/ready").body()).isEqualTo("ready\n");
+        assertThat(cluster.get("/metrics").body())
+                .contains("# TYPE quorate_sql_statement_seconds histogram")
+                .containsPattern("quorate_sql_statement_seconds_bucket\\{le=\"\\+Inf\"} [1-9]")
+                .containsPattern("quorate_raftstore_fsync_seconds_count [1-9]")
+                .containsPattern("quorate_txn_commit_seconds_count [1-9]")
+                .containsPattern("quorate_txn_committed_total [1-9]");
+        assertThat(cluster.get("/metrics", "Accept: application/openmetrics-text").body())
+                .endsWith("# EOF\n");
+
+        JsonNode overview = cluster.get("/api/overview?seconds=300", superuser).json();
+        assertThat(overview.at("/health/level").asText()).isEqualTo("HEALTHY");
+        assertThat(overview.get("nodes")).hasSize(3);
+        assertThat(cluster.get("/api/regions", superuser).json())
+                .filteredOn(row -> row.get("table").asText().equals("t"))
+                .extracting(row -> row.get("replicas").asText())
+                .containsExactly("1,2,3", "1,2,3");
+        assertThat(run(first, "SELECT query FROM pg_stat_statements"))
+                .noneMatch(query -> query.contains("table_regions"));
+    }
+
+    @Test
+    void aLockWaitNamesItsBlocker() throws Exception {
+        String blocker =
+                run(first, "BEGIN", "UPDATE t SET v = 'a' WHERE id = 9", "SELECT pg_backend_pid()")
+                        .getFirst();
+        FutureTask<List<String>> waiter =
+                new FutureTask<>(
+                        () -> run(second, "BEGIN", "UPDATE t SET v = 'b' WHERE id = 9", "COMMIT"));
+        Thread.ofVirtual().start(waiter);
+        JsonNode page;
+        do {
+            page = cluster.get("/api/transactions", superuser).json();
+        } while (page.at("/waits/0/blockers").asText().isEmpty() && !waiter.isDone());
+        run(first, "COMMIT");
+        waiter.get();
+
+        assertThat(page.at("/waits/0/blockers").asText()).isEqualTo(blocker);
+        assertThat(page.at("/sessions/0/state").asText()).isEqualTo("idle in transaction");
+    }
+
+    @Test
+    void slowStatementsAreLoggedOnOneLineWithoutValues() throws SQLException {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream err = System.err;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            cluster.node(0).logStatementsSlowerThan(3_600_000);
+            run(first, "SELECT 1 AS fast");
+            cluster.node(0).logStatementsSlowerThan(0);
+            run(first, "SELECT 'secret'\n AS \"a\nb\"");
+        } finally {
+            cluster.node(0).logStatementsSlowerThan(-1);
+            System.setErr(err);
+        }
+        assertThat(
+                        log.toString(StandardCharsets.UTF_8)
+                                .lines()
+                                .filter(line -> line.contains("slow statement")))
+                .singleElement()
+                .asString()
+                .contains("rows=1", "user=\"quorate\"")
+                .endsWith("statement=\"SELECT $1 AS \\\"a b\\\"\"");
+    }
+
+    private ServedCluster.Reply tryLogin(String user, String password) throws IOException {
+        return cluster.post(
+                "/api/login", "{\"user\": \"%s\", \"password\": \"%s\"}".formatted(user, password));
+    }
+
+    /// Returns the header that carries the login.
+    private String logIn(String user, String password) throws IOException {
+        return "Authorization: Bearer " + tryLogin(user, password).json().get("token").asText();
+    }
+}
