@@ -5,7 +5,6 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.type.SqlType;
-import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.encoding.TypeBinary;
 import io.quorate.sql.type.encoding.TypeText;
@@ -72,13 +71,8 @@ final class Column implements ResultColumn {
 
     @Override
     public void writeBinary(Object value, ByteWriter out) {
-        if (type().kind() == TypeKind.ENUM) {
-            // The binary form of a label is its text.
-            writeText(value, out);
-        } else {
-            count(ValueSize.estimate(value), out);
-            TypeBinary.encode(type(), value, out);
-        }
+        count(ValueSize.estimate(value), out);
+        TypeBinary.encode(type(), value, out, session.format());
     }
 
     SqlType type() {

@@ -45,6 +45,11 @@ public final class TypeBinary {
 
     /// Appends the value without a length before it.
     public static void encode(SqlType type, Object value, ByteWriter writer) {
+        encode(type, value, writer, SessionFormat.DEFAULT);
+    }
+
+    /// @param format knows the labels of enums
+    public static void encode(SqlType type, Object value, ByteWriter writer, SessionFormat format) {
         switch (type.kind()) {
             case BOOL -> writer.putBoolean((Boolean) value);
             case INT2 -> writer.putShort(((Long) value).intValue());
@@ -82,20 +87,26 @@ public final class TypeBinary {
                 writer.putLong(((UUID) value).getMostSignificantBits());
                 writer.putLong(((UUID) value).getLeastSignificantBits());
             }
-            case ARRAY, VECTOR -> encodeArray((SqlArray) value, writer);
+            case ARRAY, VECTOR -> encodeArray((SqlArray) value, writer, format);
             case CUSTOM -> ValueForms.of(type).write(value, writer);
             case RANGE -> RangeBytes.send((Range) value, writer);
             case MULTIRANGE -> RangeBytes.send((Multirange) value, writer);
-            case RECORD -> encodeRecord((List<?>) value, writer);
-            case ENUM, PSEUDO -> throw noForm(type);
+            case RECORD -> encodeRecord((List<?>) value, writer, format);
+            case ENUM -> writer.putRaw(ByteSlice.utf8(TypeText.encode(type, value, format)));
+            case PSEUDO -> throw noForm(type);
         }
     }
 
     /// 22P03 where the bytes do not form a value.
     public static Object decode(SqlType type, ByteSlice bytes) {
+        return decode(type, bytes, SessionFormat.DEFAULT);
+    }
+
+    /// @param format knows the labels of enums
+    public static Object decode(SqlType type, ByteSlice bytes, SessionFormat format) {
         ByteReader reader = new ByteReader(bytes);
         try {
-            Object value = read(type, reader);
+            Object value = read(type, reader, format);
             reader.expectEnd();
             return type.typmod() < 0 ? value : TypmodCoercion.coerceToTypmod(type, value, false);
         } catch (CorruptBytes damaged) {
@@ -109,7 +120,7 @@ public final class TypeBinary {
         }
     }
 
-    private static Object read(SqlType type, ByteReader reader) {
+    private static Object read(SqlType type, ByteReader reader, SessionFormat format) {
         return switch (type.kind()) {
             case BOOL -> reader.getByte() != 0;
             case INT2 -> (long) (short) reader.getShort();
@@ -148,13 +159,17 @@ public final class TypeBinary {
                 long high = reader.getLong();
                 yield new UUID(high, reader.getLong());
             }
-            case ARRAY -> readArray(type, reader);
-            case VECTOR -> readArray(type, reader);
+            case ARRAY -> readArray(type, reader, format);
+            case VECTOR -> readArray(type, reader, format);
             case CUSTOM -> ValueForms.of(type).read(reader);
             case RANGE -> RangeBytes.receive(type, reader);
             case MULTIRANGE -> RangeBytes.receiveSet(type, reader);
-            case RECORD -> readRecord(reader);
-            case ENUM, PSEUDO -> throw noForm(type);
+            case RECORD ->
+                    type.fields().isEmpty()
+                            ? readRecord(reader, format)
+                            : readComposite(type, reader, format);
+            case ENUM -> TypeText.decode(type, utf8(reader.getRaw(reader.remaining())), format);
+            case PSEUDO -> throw noForm(type);
         };
     }
 
@@ -213,7 +228,7 @@ public final class TypeBinary {
         return seconds;
     }
 
-    private static void encodeArray(SqlArray array, ByteWriter writer) {
+    private static void encodeArray(SqlArray array, ByteWriter writer, SessionFormat format) {
         writer.putInt(array.dimensions());
         boolean hasNull = false;
         for (int i = 0; i < array.size(); i++) {
@@ -226,27 +241,29 @@ public final class TypeBinary {
             writer.putInt(array.lowerBound(i));
         }
         for (int i = 0; i < array.size(); i++) {
-            encodeField(array.elementType(), array.get(i), writer);
+            encodeField(array.elementType(), array.get(i), writer, format);
         }
     }
 
-    private static void encodeField(SqlType type, @Nullable Object value, ByteWriter writer) {
+    private static void encodeField(
+            SqlType type, @Nullable Object value, ByteWriter writer, SessionFormat format) {
         if (value == null) {
             writer.putInt(NULL_LENGTH);
             return;
         }
         int start = writer.length();
         writer.putInt(0);
-        encode(type, value, writer);
+        encode(type, value, writer, format);
         writer.setInt(start, writer.length() - start - 4);
     }
 
-    private static @Nullable Object readField(SqlType type, ByteReader reader) {
+    private static @Nullable Object readField(
+            SqlType type, ByteReader reader, SessionFormat format) {
         int length = reader.getInt();
-        return length == NULL_LENGTH ? null : decode(type, reader.getRaw(length));
+        return length == NULL_LENGTH ? null : decode(type, reader.getRaw(length), format);
     }
 
-    private static SqlArray readArray(SqlType type, ByteReader reader) {
+    private static SqlArray readArray(SqlType type, ByteReader reader, SessionFormat format) {
         int dimensions = reader.getInt();
         int flags = reader.getInt();
         int elementOid = reader.getInt();
@@ -257,7 +274,9 @@ public final class TypeBinary {
         if (flags != 0 && flags != 1) {
             throw TypeErrors.invalidBinary("invalid array flags");
         }
-        if (elementOid != elementType.oid()) {
+        if (elementOid != elementType.oid()
+                && Types.byOid(elementOid) != null
+                && Types.byOid(elementType.oid()) != null) {
             throw new QuorateException(
                     ErrorCode.DATATYPE_MISMATCH,
                     "binary data has array element type "
@@ -283,21 +302,21 @@ public final class TypeBinary {
         ValueSize.checkElements(size);
         @Nullable Object[] elements = new Object[(int) size];
         for (int i = 0; i < elements.length; i++) {
-            elements[i] = readField(plain, reader);
+            elements[i] = readField(plain, reader, format);
         }
         return new SqlArray(plain, lengths, lows, elements);
     }
 
-    private static void encodeRecord(List<?> fields, ByteWriter writer) {
+    private static void encodeRecord(List<?> fields, ByteWriter writer, SessionFormat format) {
         writer.putInt(fields.size());
         for (Object each : fields) {
             TypedDatum field = (TypedDatum) each;
             writer.putInt(field.type().oid());
-            encodeField(field.type(), field.value(), writer);
+            encodeField(field.type(), field.value(), writer, format);
         }
     }
 
-    private static List<TypedDatum> readRecord(ByteReader reader) {
+    private static List<TypedDatum> readRecord(ByteReader reader, SessionFormat format) {
         int count = reader.getInt();
         if (count < 0 || count > reader.remaining()) {
             throw TypeErrors.invalidBinary("wrong number of columns: " + count);
@@ -308,7 +327,35 @@ public final class TypeBinary {
             if (type == null) {
                 throw TypeErrors.invalidBinary("unknown type of a record's column");
             }
-            fields.add(new TypedDatum(type, readField(type, reader)));
+            fields.add(new TypedDatum(type, readField(type, reader, format)));
+        }
+        return List.copyOf(fields);
+    }
+
+    private static List<TypedDatum> readComposite(
+            SqlType type, ByteReader reader, SessionFormat format) {
+        int count = reader.getInt();
+        if (count != type.fields().size()) {
+            throw new QuorateException(
+                    ErrorCode.DATATYPE_MISMATCH,
+                    "wrong number of columns: " + count + ", expected " + type.fields().size());
+        }
+        List<TypedDatum> fields = new ArrayList<>();
+        for (SqlType.Field field : type.fields()) {
+            int oid = reader.getInt();
+            // As in PostgreSQL, only built-in types are compared: the oids of others differ between
+            // clusters.
+            if (oid != field.type().oid()
+                    && Types.byOid(oid) != null
+                    && Types.byOid(field.type().oid()) != null) {
+                throw new QuorateException(
+                        ErrorCode.DATATYPE_MISMATCH,
+                        "binary data has type %d instead of expected %d in record column %d"
+                                .formatted(oid, field.type().oid(), fields.size() + 1));
+            }
+            fields.add(
+                    new TypedDatum(
+                            field.name(), field.type(), readField(field.type(), reader, format)));
         }
         return List.copyOf(fields);
     }
