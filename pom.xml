@@ -26,7 +26,9 @@
     <module>sql</module>
     <module>pgwire</module>
     <module>tools</module>
+    <module>labs</module>
     <module>server</module>
+    <module>embedded</module>
     <module>tests/sqllogic</module>
     <module>tests/sim</module>
     <module>tests/cluster</module>
@@ -83,7 +85,9 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-labs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-core</artifactId><version>${calcite.version}</version>

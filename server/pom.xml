@@ -20,6 +20,7 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-pgwire</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tools</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-labs</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

@@ -244,6 +244,11 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         arrivedBytes = 0;
     }
 
+    /// Closes the socket without another byte. Not from the event loop.
+    void drop() {
+        channel.close().awaitUninterruptibly();
+    }
+
     /// On the session's thread.
     void close() {
         input.close();

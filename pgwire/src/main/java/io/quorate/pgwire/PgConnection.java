@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ final class PgConnection implements Client {
     private final CancelKeys cancelKeys;
     private final ConnectionIo io;
     private final Authentication authentication;
+    private final Supplier<CommitFaults> faults;
     private final int cancelKey;
     private final ReplyWriter reply = new ReplyWriter(new ByteWriter(8192));
     private final Promise<Boolean> ended = new Promise<>();
@@ -45,7 +47,9 @@ final class PgConnection implements Client {
             SqlEngine engine,
             CancelKeys cancelKeys,
             ConnectionIo io,
-            Authentication authentication) {
+            Authentication authentication,
+            Supplier<CommitFaults> faults) {
+        this.faults = faults;
         this.env = env;
         this.engine = engine;
         this.cancelKeys = cancelKeys;
@@ -87,6 +91,27 @@ final class PgConnection implements Client {
     @Override
     public void wake() {
         io.wake();
+    }
+
+    @Override
+    public void beforeCommit() {
+        if (faults.get().conflicts()) {
+            throw new QuorateException(
+                    ErrorCode.SERIALIZATION_FAILURE,
+                    "could not serialize access: a test has injected a conflict");
+        }
+    }
+
+    @Override
+    public void afterCommit() {
+        if (faults.get().losesReply()) {
+            drop();
+        }
+    }
+
+    /// Breaks the connection without telling the client why.
+    void drop() {
+        io.drop();
     }
 
     /// Ends the connection from outside: the client gets 57P01.

@@ -39,6 +39,7 @@ public final class PgServer implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
     private final LongAdder accepted;
     private final Channel listener;
+    private volatile CommitFaults faults = CommitFaults.NONE;
 
     /// Binds to the address (port 0: any) and begins to accept. Throws
     /// [java.net.BindException] when the port is taken.
@@ -93,6 +94,17 @@ public final class PgServer implements AutoCloseable {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
+    /// Has the commits of all its clients fail as a test decides.
+    public void injectFaults(CommitFaults injected) {
+        faults = injected;
+    }
+
+    /// Before [#close]: stops accepting and breaks every connection, as a crash does.
+    public void dropClients() {
+        listener.close().syncUninterruptibly();
+        connections.forEach(PgConnection::drop);
+    }
+
     /// Stops accepting, tells every client that the server shuts down, and ends the loops.
     @Override
     public void close() {
@@ -120,7 +132,8 @@ public final class PgServer implements AutoCloseable {
                         decoder,
                         gate,
                         tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
-        PgConnection connection = new PgConnection(env, engine, cancelKeys, io, authentication);
+        PgConnection connection =
+                new PgConnection(env, engine, cancelKeys, io, authentication, () -> faults);
         connections.add(connection);
         connection.start(() -> connections.remove(connection));
     }

@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
             StatusCommand.class,
             DecommissionCommand.class,
             DemoCommand.class,
+            LabCommand.class,
             SltCommand.class,
             RehearseCommand.class,
             CommandLine.HelpCommand.class

@@ -7,6 +7,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.ClientTls;
+import io.quorate.pgwire.CommitFaults;
 import io.quorate.pgwire.PgServer;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
@@ -216,11 +217,28 @@ public final class QuorateNode implements AutoCloseable {
 
     /// The PostgreSQL port.
     public int port() {
+        return server().port();
+    }
+
+    /// Has the commits of its clients fail as a test decides.
+    public void injectFaults(CommitFaults faults) {
+        server().injectFaults(faults);
+    }
+
+    /// Breaks all client connections, as a crash does, and accepts no more.
+    public void dropClients() {
+        PgServer server = pgServer.get();
+        if (server != null) {
+            server.dropClients();
+        }
+    }
+
+    private PgServer server() {
         PgServer server = pgServer.get();
         if (server == null) {
             throw new IllegalStateException("a node has a port once it listens");
         }
-        return server.port();
+        return server;
     }
 
     /// Tells the listener why, once the node has been removed from the cluster or its release is too old for it. By

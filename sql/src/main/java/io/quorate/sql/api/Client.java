@@ -33,6 +33,12 @@ public interface Client {
     /// Says that [Session#takeNotifications] has news. From any thread; does not block.
     default void wake() {}
 
+    /// A transaction block that has written is about to commit. An error rolls it back. For fault injection.
+    default void beforeCommit() {}
+
+    /// A transaction that has written is committed, and the client has not been told yet. For fault injection.
+    default void afterCommit() {}
+
     /// Ends its connection, and with it the session: it gets ADMIN_SHUTDOWN. From any thread; does not
     /// wait for the end.
     void disconnect();

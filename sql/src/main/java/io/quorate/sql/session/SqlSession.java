@@ -163,6 +163,7 @@ public final class SqlSession implements Session {
                         new TemporaryObjects(
                                 database, services.schemas()::newId, processId, memory.state()),
                         memory,
+                        client,
                         new SessionChannels(
                                 services.notifications(),
                                 database,
@@ -888,11 +889,8 @@ public final class SqlSession implements Session {
         return types;
     }
 
-    /// The binary form of an enum's label is its text.
     Object decodeBinary(SqlType type, ByteSlice value) {
-        return type.kind() == TypeKind.ENUM
-                ? TypeText.decode(type, TypeBinary.utf8(value), format())
-                : TypeBinary.decode(type, value);
+        return TypeBinary.decode(type, value, format());
     }
 
     private @Nullable Object decode(

@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
@@ -58,6 +59,7 @@ final class TransactionState {
     private final SchemaGuard guard;
     private final SchemaPublisher publisher;
     private final Reservation changeMemory;
+    private final Client client;
     private final SessionChannels channels;
     private final SessionLocks locks;
     private boolean explicit;
@@ -102,9 +104,11 @@ final class TransactionState {
             Supplier<ExecutionContext> contexts,
             TemporaryObjects temporary,
             SessionMemory memory,
+            Client client,
             SessionChannels channels,
             SessionLocks locks) {
         this.locks = locks;
+        this.client = client;
         this.channels = channels;
         deferred = new DeferredChecks(memory.running());
         savepointMemory = memory.state().open("a savepoint");
@@ -511,11 +515,18 @@ final class TransactionState {
 
     /// Commits a transaction together with the pending LISTEN and NOTIFY commands.
     void commitWithNotifications(Transaction open) {
+        boolean writes = open.hasWrites();
+        if (writes && explicit) {
+            client.beforeCommit();
+        }
         channels.commit(
                 open,
                 limit ->
                         locks.commit(fence ->
                                 guard.commit(open, () -> Timestamp.min(limit, fence.get()))));
+        if (writes) {
+            client.afterCommit();
+        }
     }
 
     SessionLocks locks() {

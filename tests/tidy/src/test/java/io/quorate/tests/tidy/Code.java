@@ -23,7 +23,9 @@ final class Code {
                     "txn",
                     "sql",
                     "pgwire",
-                    "server");
+                    "labs",
+                    "server",
+                    "embedded");
 
     private Code() {}
 

@@ -39,7 +39,7 @@ class LayoutTest {
                     "com.zaxxer.hikari",
                     List.of("io.quorate.tools.bank"),
                     "org.postgresql",
-                    List.of("io.quorate.server", "io.quorate.tools"));
+                    List.of("io.quorate.server", "io.quorate.tools", "io.quorate.embedded"));
 
     /// Where the machine's own time, chance, threads, files and sockets may be touched.
     private static final List<String> MACHINE =
@@ -49,6 +49,7 @@ class LayoutTest {
                     "io.quorate.pgwire",
                     "io.quorate.server",
                     "io.quorate.tools",
+                    "io.quorate.embedded",
                     "io.quorate.sim");
 
     private static JavaClasses classes;
@@ -86,7 +87,8 @@ class LayoutTest {
                     toModule.equals("tools")
                             ? from.getPackageName().equals(OWN + "server.cli")
                             : toPackage.equals(OWN + toModule)
-                                    || toPackage.equals(OWN + toModule + ".api");
+                                    || toPackage.equals(OWN + toModule + ".api")
+                                    || toPackage.equals(OWN + "server.node");
             if (!fromModule.equals(toModule)
                     && !door
                     && !toModule.equals("common")

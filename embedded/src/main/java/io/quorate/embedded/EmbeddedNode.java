@@ -1,0 +1,154 @@
+package io.quorate.embedded;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.MachineEnv;
+import io.quorate.common.env.MachineTasks;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Turns;
+import io.quorate.pgwire.CommitFaults;
+import io.quorate.server.node.NodeFaults;
+import io.quorate.server.node.QuorateNode;
+import io.quorate.server.node.SharedHeap;
+import io.quorate.server.node.StorageConfig;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One node, over all its restarts. It keeps its directory and its port.
+final class EmbeddedNode {
+    static final String HOST = "127.0.0.1";
+
+    private static final long CLUSTER_ID = 1;
+
+    private final NodeId id;
+    private final Path directory;
+    private final Shared shared;
+    private volatile int port;
+    private volatile @Nullable Run run;
+
+    /// What the nodes of a cluster have in common.
+    ///
+    /// @param halts is told when a node stops by itself
+    record Shared(
+            List<NodeId> ids,
+            FaultyNetwork network,
+            Turns turns,
+            SharedHeap heap,
+            StorageConfig storage,
+            CommitFaults commits,
+            MachineEnv.Halt halts) {}
+
+    private record Run(NodeThreads threads, FaultyNetwork.Port network, QuorateNode node) {}
+
+    EmbeddedNode(NodeId id, Path directory, Shared shared) {
+        this.id = id;
+        this.directory = directory;
+        this.shared = shared;
+    }
+
+    NodeId id() {
+        return id;
+    }
+
+    int port() {
+        return port;
+    }
+
+    boolean isUp() {
+        return run != null;
+    }
+
+    boolean isRunning() {
+        Run current = run;
+        return current != null && !current.threads().isPaused();
+    }
+
+    /// In a new cluster it returns only once the other nodes start too.
+    void start() {
+        NodeThreads threads =
+                new NodeThreads(
+                        new MachineTasks(
+                                shared.turns(), cause -> halt(id, "broken invariant", cause)));
+        FaultyNetwork.Port network = shared.network().port(id, threads);
+        MachineEnv plain = MachineEnv.of(id, directory, network, shared.turns(), this::halt);
+        Env env =
+                new MachineEnv(
+                        id,
+                        plain.clock(),
+                        plain.random(),
+                        plain.disk(),
+                        network,
+                        threads,
+                        plain.metrics(),
+                        this::halt);
+        network.attach(env);
+        QuorateNode node = null;
+        try {
+            node =
+                    new QuorateNode(
+                            env,
+                            CLUSTER_ID,
+                            shared.ids(),
+                            NodeFaults.NONE,
+                            shared.heap(),
+                            shared.heap().budget().connectionsMax(),
+                            shared.storage());
+            node.listen(new InetSocketAddress(HOST, port));
+            node.injectFaults(shared.commits());
+            port = node.port();
+            run = new Run(threads, network, node);
+        } finally {
+            if (run == null) {
+                network.detach();
+                if (node != null) {
+                    node.close();
+                }
+                threads.end();
+            }
+        }
+    }
+
+    void pause() {
+        requireRun().threads().pause();
+    }
+
+    void resume() {
+        requireRun().threads().resume();
+    }
+
+    /// Breaks its clients' connections.
+    void dropClients() {
+        requireRun().node().dropClients();
+    }
+
+    /// Others see what they would after a crash: it is cut off first, and hands nothing over.
+    void kill() {
+        Run last = requireRun();
+        run = null;
+        last.network().detach();
+        last.node().dropClients();
+        last.threads().resume();
+        try {
+            last.node().close();
+        } finally {
+            last.threads().end();
+        }
+    }
+
+    private void halt(NodeId node, String reason, Throwable cause) {
+        Run current = run;
+        if (current != null) {
+            current.network().detach();
+        }
+        shared.halts().halt(node, reason, cause);
+    }
+
+    private Run requireRun() {
+        Run current = run;
+        if (current == null) {
+            throw new IllegalStateException("node " + id.value() + " is down; restart it first");
+        }
+        return current;
+    }
+}

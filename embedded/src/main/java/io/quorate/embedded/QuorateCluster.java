@@ -1,0 +1,383 @@
+package io.quorate.embedded;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Turns;
+import io.quorate.region.SplitConfig;
+import io.quorate.server.node.SharedHeap;
+import io.quorate.server.node.StorageConfig;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/// Three nodes in this JVM that fail on command. Clients connect over loopback with any PostgreSQL driver, as the
+/// superuser `quorate` without a password.
+///
+/// ```
+/// try (QuorateCluster cluster = QuorateCluster.start()) {
+///     DataSource database = cluster.dataSource();
+///     int node = cluster.killLeaderOf("account");
+///     cluster.restart(node);
+/// }
+/// ```
+///
+/// Nodes are numbered from 1. Any thread may call any method. Failures are [IllegalStateException]s.
+public final class QuorateCluster implements AutoCloseable {
+    public static final int NODES = 3;
+    public static final String USER = "quorate";
+    public static final String DATABASE = "quorate";
+
+    private static final long STORAGE_BYTES = 128L << 20;
+    private static final long SPLIT_ROUND_NANOS = 100_000_000L;
+    private static final long MERGE_IDLE_NANOS = 1_000_000_000L;
+    private static final long RECOVERY_NANOS_MAX = 60_000_000_000L;
+    private static final long POLL_NANOS = 20_000_000L;
+
+    private final Path directory;
+    private final boolean isTemporary;
+    private final FaultyNetwork network = new FaultyNetwork();
+    private final ArmedFaults faults = new ArmedFaults();
+    private final List<EmbeddedNode> nodes = new ArrayList<>();
+    private final Queue<IllegalStateException> halts = new ConcurrentLinkedQueue<>();
+    private volatile String database = DATABASE;
+    private boolean isClosed;
+
+    /// @param directory where the data is kept across runs; null for a temporary one that [#close] deletes
+    /// @param regionBytes the size at which a region splits
+    public record Options(@Nullable Path directory, long regionBytes) {
+        public static final Options DEFAULT =
+                new Options(null, SplitConfig.STANDARD.regionBytesMax());
+
+        public Options withDirectory(Path kept) {
+            return new Options(kept, regionBytes);
+        }
+
+        public Options withRegionBytes(long bytes) {
+            return new Options(directory, bytes);
+        }
+    }
+
+    /// Starts a cluster on a temporary directory, and returns when it answers.
+    public static QuorateCluster start() {
+        return start(Options.DEFAULT);
+    }
+
+    public static QuorateCluster start(Options options) {
+        QuorateCluster cluster = new QuorateCluster(options);
+        try {
+            cluster.recover();
+        } catch (RuntimeException | Error failure) {
+            cluster.stop();
+            throw failure;
+        }
+        return cluster;
+    }
+
+    private QuorateCluster(Options options) {
+        Path kept = options.directory();
+        SplitConfig split =
+                new SplitConfig(options.regionBytes(), 0, SPLIT_ROUND_NANOS, MERGE_IDLE_NANOS);
+        isTemporary = kept == null;
+        directory = kept == null ? TemporaryDirectories.create() : kept.toAbsolutePath();
+        List<NodeId> ids = IntStream.rangeClosed(1, NODES).mapToObj(NodeId::new).toList();
+        EmbeddedNode.Shared shared =
+                new EmbeddedNode.Shared(
+                        ids,
+                        network,
+                        Turns.ofThisProcess(),
+                        SharedHeap.of(NODES),
+                        new StorageConfig(split, STORAGE_BYTES),
+                        faults,
+                        (node, reason, cause) ->
+                                halts.add(
+                                        new IllegalStateException(
+                                                "node " + node.value() + " halted: " + reason,
+                                                cause)));
+        ids.forEach(
+                id -> nodes.add(new EmbeddedNode(id, directory.resolve(id.toString()), shared)));
+    }
+
+    // Connecting
+
+    /// Makes this the database that later data sources, URLs and table names refer to. At first it is `quorate`.
+    public void use(String name) {
+        database = name;
+    }
+
+    /// Opens each connection to the first node that runs and reaches a majority, as a load balancer would.
+    public DataSource dataSource() {
+        String name = database;
+        return configured(
+                new PGSimpleDataSource() {
+                    @Override
+                    public Connection getConnection(
+                            @Nullable String user, @Nullable String password) throws SQLException {
+                        setPortNumbers(new int[] {healthiest().port()});
+                        return super.getConnection(user, password);
+                    }
+                },
+                nodes.getFirst(),
+                name);
+    }
+
+    /// Opens connections to this node only.
+    public DataSource dataSource(int node) {
+        return configured(new PGSimpleDataSource(), node(node), database);
+    }
+
+    /// A URL with all nodes, which pgjdbc tries in turn.
+    public String jdbcUrl() {
+        String hosts =
+                nodes.stream()
+                        .map(node -> EmbeddedNode.HOST + ":" + node.port())
+                        .collect(Collectors.joining(","));
+        return "jdbc:postgresql://%s/%s?user=%s"
+                .formatted(hosts, URLEncoder.encode(database, StandardCharsets.UTF_8), USER);
+    }
+
+    /// The node's PostgreSQL port on 127.0.0.1. It stays the same across restarts.
+    public int port(int node) {
+        return node(node).port();
+    }
+
+    /// The node that leads the first region of a table. Waits while there is an election.
+    ///
+    /// @param table as it is written in SQL
+    public int leaderOf(String table) {
+        return await(
+                "find the leader of " + table,
+                () -> {
+                    try (Connection connection = dataSource().getConnection();
+                            PreparedStatement lookup =
+                                    connection.prepareStatement("SELECT ?::regclass::text");
+                            Statement show = connection.createStatement()) {
+                        lookup.setString(1, table);
+                        ResultSet name = lookup.executeQuery();
+                        name.next();
+                        ResultSet regions =
+                                show.executeQuery("SHOW REGIONS FROM TABLE " + name.getString(1));
+                        int leader = regions.next() ? regions.getInt("leader") : 0;
+                        return leader != 0 && isAvailable(node(leader)) ? leader : null;
+                    }
+                });
+    }
+
+    // Faults
+
+    /// Stops a node as a crash does: its connections break, and the others elect new leaders.
+    public synchronized void kill(int node) {
+        node(node).kill();
+    }
+
+    /// Kills [the leader of a table][#leaderOf] and returns its number.
+    public int killLeaderOf(String table) {
+        int leader = leaderOf(table);
+        kill(leader);
+        return leader;
+    }
+
+    /// Starts a node on its data, after killing it if it is up. Returns when it answers, or at once if it cannot reach
+    /// a majority.
+    public synchronized void restart(int node) {
+        requireOpen();
+        EmbeddedNode restarted = node(node);
+        if (restarted.isUp()) {
+            restarted.kill();
+        }
+        restarted.start();
+        if (isAvailable(restarted)) {
+            awaitAnswer(restarted);
+        }
+    }
+
+    /// Freezes a node, as SIGSTOP or a long garbage collection does. Its clients wait.
+    public synchronized void pause(int node) {
+        node(node).pause();
+    }
+
+    public synchronized void resume(int node) {
+        node(node).resume();
+    }
+
+    /// Cuts a node off from the other two, in place of an earlier partition. Clients still reach it.
+    public void partition(int node) {
+        network.separate(Set.of(node(node).id()));
+    }
+
+    /// Ends the partition.
+    public void heal() {
+        network.separate(Set.of());
+    }
+
+    /// The next transaction that writes commits, but its connection breaks before the reply. It may be a transaction
+    /// block or a single statement, on any node.
+    public void dropNextCommitReply() {
+        faults.lostReplies.incrementAndGet();
+    }
+
+    /// The next transaction blocks that write fail at COMMIT with SQLSTATE 40001. Single statements are not affected,
+    /// since the server retries those itself.
+    public void failNextCommits(int count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("the count of commits is negative: " + count);
+        }
+        faults.conflicts.set(count);
+    }
+
+    /// Undoes all faults, and returns when every node answers. Throws if a node has halted by itself.
+    public synchronized void recover() {
+        requireOpen();
+        requireNoHalt();
+        faults.conflicts.set(0);
+        faults.lostReplies.set(0);
+        heal();
+        nodes.stream().filter(EmbeddedNode::isUp).forEach(EmbeddedNode::resume);
+        // The nodes of a new cluster wait for each other.
+        inParallel(nodes.stream().filter(node -> !node.isUp()).toList(), EmbeddedNode::start);
+        nodes.forEach(this::awaitAnswer);
+    }
+
+    /// Stops the nodes and their threads, frees the ports and deletes a temporary directory. Throws afterwards if a
+    /// node has halted by itself.
+    @Override
+    public synchronized void close() {
+        if (!isClosed) {
+            stop();
+            requireNoHalt();
+        }
+    }
+
+    private void stop() {
+        isClosed = true;
+        List<EmbeddedNode> up = nodes.stream().filter(EmbeddedNode::isUp).toList();
+        try {
+            // Sessions roll back at once while the other nodes still answer.
+            heal();
+            up.forEach(EmbeddedNode::resume);
+            inParallel(up, EmbeddedNode::dropClients);
+            inParallel(up, EmbeddedNode::kill);
+        } finally {
+            if (isTemporary) {
+                TemporaryDirectories.delete(directory);
+            }
+        }
+    }
+
+    private void awaitAnswer(EmbeddedNode node) {
+        await(
+                "reach node " + node.id().value(),
+                () -> {
+                    try (Connection connection =
+                                    configured(new PGSimpleDataSource(), node, DATABASE)
+                                            .getConnection();
+                            Statement statement = connection.createStatement()) {
+                        return statement.execute("SELECT txid_current()");
+                    }
+                });
+    }
+
+    private interface Attempt<T> {
+        /// Null to be called again.
+        @Nullable T run() throws SQLException;
+    }
+
+    private <T> T await(String goal, Attempt<T> attempt) {
+        long startNanos = System.nanoTime();
+        SQLException last = null;
+        while (System.nanoTime() - startNanos < RECOVERY_NANOS_MAX) {
+            requireNoHalt();
+            try {
+                T result = attempt.run();
+                if (result != null) {
+                    return result;
+                }
+            } catch (SQLException error) {
+                if (!String.valueOf(error.getSQLState()).matches("08...|57P0[13]|40001")) {
+                    throw new IllegalStateException(
+                            "cannot " + goal + ": " + error.getMessage(), error);
+                }
+                last = error;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        throw new IllegalStateException("cannot " + goal + " within a minute", last);
+    }
+
+    private static void inParallel(List<EmbeddedNode> targets, Consumer<EmbeddedNode> action) {
+        List<CompletableFuture<Void>> actions = new ArrayList<>();
+        for (EmbeddedNode node : targets) {
+            actions.add(
+                    CompletableFuture.runAsync(
+                            () -> action.accept(node), Thread::startVirtualThread));
+        }
+        try {
+            CompletableFuture.allOf(actions.toArray(CompletableFuture<?>[]::new)).join();
+        } catch (CompletionException failure) {
+            throw new IllegalStateException(failure.getMessage(), failure.getCause());
+        }
+    }
+
+    private EmbeddedNode healthiest() {
+        return nodes.stream()
+                .filter(this::isAvailable)
+                .findFirst()
+                .or(() -> nodes.stream().filter(EmbeddedNode::isRunning).findFirst())
+                .orElse(nodes.getFirst());
+    }
+
+    private boolean isAvailable(EmbeddedNode node) {
+        long reached =
+                nodes.stream()
+                        .filter(other ->
+                                other.isRunning() && network.connects(node.id(), other.id()))
+                        .count();
+        return node.isRunning() && reached > NODES / 2;
+    }
+
+    private static DataSource configured(
+            PGSimpleDataSource source, EmbeddedNode node, String name) {
+        source.setServerNames(new String[] {EmbeddedNode.HOST});
+        source.setPortNumbers(new int[] {node.port()});
+        source.setDatabaseName(name);
+        source.setUser(USER);
+        return source;
+    }
+
+    private EmbeddedNode node(int number) {
+        if (number < 1 || number > NODES) {
+            throw new IllegalArgumentException("the nodes are 1 to " + NODES + ", not " + number);
+        }
+        return nodes.get(number - 1);
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("the cluster is closed");
+        }
+    }
+
+    private void requireNoHalt() {
+        IllegalStateException halt = halts.peek();
+        if (halt != null) {
+            throw halt;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+  <artifactId>quorate-labs</artifactId>
+  <description>Failures of distributed systems, shown on the real classes in the simulator.</description>
+
+  <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-txn</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-sql</artifactId></dependency>
+  </dependencies>
+</project>

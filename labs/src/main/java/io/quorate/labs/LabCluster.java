@@ -1,0 +1,212 @@
+package io.quorate.labs;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.Founding;
+import io.quorate.raftstore.RaftStore;
+import io.quorate.raftstore.RaftStoreConfig;
+import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.region.RegionManagement;
+import io.quorate.region.RegionRouter;
+import io.quorate.region.RegionStore;
+import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.SplitConfig;
+import io.quorate.region.StorageEngines;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionFaults;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.RowPrograms;
+import io.quorate.region.api.StorageEngine;
+import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.Session;
+import io.quorate.tso.TsoNode;
+import io.quorate.txn.Transactions;
+import io.quorate.txn.api.TxnFaults;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Three simulated nodes with everything from the Raft log up to SQL. Regions are kept in memory.
+final class LabCluster {
+    static final NodeId N1 = new NodeId(1);
+    static final NodeId N2 = new NodeId(2);
+    static final NodeId N3 = new NodeId(3);
+    static final List<NodeId> NODES = List.of(N1, N2, N3);
+
+    static final long CLUSTER_ID = 1;
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final int TRANSFER_ATTEMPTS = 20;
+    private static final int LEADER_COLUMN = 3;
+    private static final int PROCESSORS = 2;
+    private static final RowPrograms PROGRAMS = QuorateSql.programs();
+
+    private final SimWorld world;
+    private final Timeline timeline;
+    private final Routing routing;
+    private final Map<NodeId, Node> nodes = new TreeMap<>();
+    private TappedEnv.Tap tap = TappedEnv.Tap.NONE;
+
+    enum Routing {
+        /// As in production: a node calls its own replicas directly.
+        DIRECT,
+
+        /// Every request goes through the network, where the tap sees it.
+        TAPPED
+    }
+
+    private record Node(Env env, RegionRouter router, QuorateSql sql) {}
+
+    LabCluster(SimWorld world, Timeline timeline, Routing routing) {
+        this.world = world;
+        this.timeline = timeline;
+        this.routing = routing;
+        for (NodeId id : NODES) {
+            Supplier<StorageEngine> engines = StorageEngines.inMemory();
+            world.machine(id).start(machine -> nodes.put(id, open(machine, engines.get())));
+        }
+        await("the nodes start", () -> nodes.size() == NODES.size());
+    }
+
+    void tap(TappedEnv.Tap next) {
+        tap = next;
+    }
+
+    /// @param name what the timeline calls it
+    LabClient connect(String name, NodeId gateway) {
+        await(gateway + " starts", () -> nodes.containsKey(gateway));
+        Node node = node(gateway);
+        Session session =
+                world.call(
+                        node.env(),
+                        () -> node.sql().open(QuorateSql.SUPERUSER, QuorateSql.DATABASE, Map.of()));
+        return new LabClient(name, world, timeline, node.env(), session);
+    }
+
+    /// Gives the table's regions, in key order, these leaders.
+    void lead(String table, NodeId... leaders) {
+        LabClient admin = connect("admin", N1);
+        for (int attempt = 0;
+                !requestLeaders(admin.rows("SHOW REGIONS FROM TABLE " + table), leaders);
+                attempt++) {
+            Check.that(attempt < TRANSFER_ATTEMPTS, "leadership moves in a healthy cluster");
+            world.runFor(Duration.ofSeconds(2));
+        }
+    }
+
+    /// Returns whether the listed regions have these leaders already.
+    private boolean requestLeaders(List<List<String>> regions, NodeId... leaders) {
+        Node first = node(N1);
+        Map<String, ByteSlice> starts = new HashMap<>();
+        world.run(
+                first.env(),
+                () ->
+                        first.router()
+                                .regionsOf(KeyRange.ALL)
+                                .forEach(region ->
+                                        starts.put(
+                                                Long.toString(region.id().value()),
+                                                region.range().start())));
+        boolean isDone = true;
+        for (int i = 0; i < leaders.length; i++) {
+            NodeId leader = leaders[i];
+            if (!regions.get(i).get(LEADER_COLUMN).equals(Integer.toString(leader.value()))) {
+                isDone = false;
+                ByteSlice start =
+                        Check.present(
+                                starts.get(regions.get(i).getFirst()), "a listed region exists");
+                world.run(
+                        first.env(),
+                        () ->
+                                first.router()
+                                        .send(
+                                                start,
+                                                PATIENCE.toNanos(),
+                                                header ->
+                                                        new RegionRequest.TransferLeader(
+                                                                header, leader)));
+            }
+        }
+        return isDone;
+    }
+
+    boolean isUp(NodeId id) {
+        return nodes.containsKey(id);
+    }
+
+    long metric(NodeId id, String name) {
+        return node(id).env().metrics().snapshot().getOrDefault(name, 0L);
+    }
+
+    /// Not from a simulated thread.
+    void kill(NodeId id) {
+        world.machine(id).kill();
+        nodes.remove(id);
+        timeline.event(id, "is killed");
+    }
+
+    void restart(NodeId id) {
+        world.machine(id).restart();
+        timeline.event(id, "restarts");
+        await(id + " starts", () -> nodes.containsKey(id));
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        await(world, what, condition);
+    }
+
+    static void await(SimWorld world, String what, BooleanSupplier condition) {
+        if (!world.runUntil(condition, PATIENCE)) {
+            throw new IllegalStateException("the lab waited in vain until " + what);
+        }
+    }
+
+    private Node node(NodeId id) {
+        return Check.present(nodes.get(id), "a node that is used is up");
+    }
+
+    private Node open(Env machine, StorageEngine engine) {
+        NodeDirectory directory =
+                NodeDirectory.open(machine.disk(), machine.node(), ClusterMap.ofIds(NODES));
+        Founding founding = Founding.await(machine, directory, NODES.size());
+        Env env = new TappedEnv(founding.env(), () -> tap);
+        RaftStore raft = new RaftStore(env, RaftStoreConfig.standard(CLUSTER_ID));
+        TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), directory);
+        RegionStore regions =
+                new RegionStore(
+                        env,
+                        raft,
+                        engine,
+                        tso.oracle(),
+                        RegionStoreOptions.of(NODES.size()),
+                        RegionFaults.NONE,
+                        PROGRAMS);
+        regions.bootstrap(founding.firstVoters());
+        regions.start();
+        RegionRouter direct =
+                regions.manage(
+                        new RegionManagement(
+                                directory::members,
+                                tso::leader,
+                                tso.meta()::allocateIds,
+                                SplitConfig.STANDARD));
+        RegionRouter router =
+                routing == Routing.DIRECT
+                        ? direct
+                        : new RegionRouter(env, null, directory::members);
+        Transactions transactions =
+                new Transactions(env, tso.oracle(), router, tso::leader, TxnFaults.NONE);
+        QuorateSql sql =
+                new QuorateSql(env, transactions, tso.oracle(), tso.meta(), router, 1, PROCESSORS);
+        sql.start();
+        return new Node(env, router, sql);
+    }
+}

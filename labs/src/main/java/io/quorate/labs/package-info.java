@@ -1,0 +1,6 @@
+/// The labs of `quorate lab`. Each runs real nodes in the simulator, injects a failure, prints the events that it
+/// observes, and checks the outcome.
+@NullMarked
+package io.quorate.labs;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,36 @@
+package io.quorate.labs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class LabTest {
+    private static final int SEEDS =
+            Integer.getInteger("quorate.seeds", Boolean.getBoolean("quorate.full") ? 30 : 1);
+
+    @ParameterizedTest
+    @EnumSource(Lab.class)
+    void passesItsChecksWithAShortTimeline(Lab lab) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            assertThat(run(lab, seed).lines().count()).isBetween(8L, 50L);
+        }
+    }
+
+    @Test
+    void aSeedRepeatsItsTimelineAndAnotherDoesNot() {
+        assertThat(run(Lab.LOG_CONFLICT, 1))
+                .isEqualTo(run(Lab.LOG_CONFLICT, 1))
+                .isNotEqualTo(run(Lab.LOG_CONFLICT, 2).replace("seed 2", "seed 1"));
+    }
+
+    private static String run(Lab lab, long seed) {
+        StringWriter text = new StringWriter();
+        boolean passed = lab.run(seed, new PrintWriter(text));
+        assertThat(passed).as("%s", text).isTrue();
+        return text.toString();
+    }
+}
