@@ -52,16 +52,11 @@ public final class Replica implements Comparable<Replica> {
     private static final int TICKS_PER_CLAIM = 5;
 
     /// A leader sends something every few ticks to a member that waits for a snapshot.
-    private static final int UNWANTED_TICKS = 600;
+    private static final int UNWANTED_TICKS = 200;
 
     private final GroupId id;
     private final @Nullable NodeId eager;
     private final StateMachine stateMachine;
-
-    /// Whether this node is known never to have had a replica of the group. While it waits for its first snapshot it is then
-    /// like any member that lags.
-    private final boolean isFresh;
-
     private final RaftLoop loop;
     private final Applier applier;
     private final Surroundings around;
@@ -81,8 +76,7 @@ public final class Replica implements Comparable<Replica> {
 
     /// The newest hard state that is not with the log writer. One that only tells of a higher commit
     /// index waits for the next write: nobody was promised anything of it. Not so where members changed:
-    /// replicas that had forgotten after a crash that they vote would never elect a leader. Nor where
-    /// an entry [makes groups][StateMachine#makesGroups].
+    /// replicas that had forgotten after a crash that they vote would never elect a leader.
     private @Nullable HardState hardStateToWrite;
 
     private boolean mustWriteHardState;
@@ -148,7 +142,6 @@ public final class Replica implements Comparable<Replica> {
     public Replica(
             GroupId id,
             @Nullable NodeId eager,
-            boolean isFresh,
             StateMachine stateMachine,
             RaftLoop loop,
             Applier applier,
@@ -156,7 +149,6 @@ public final class Replica implements Comparable<Replica> {
             Opening opening) {
         this.id = id;
         this.eager = eager;
-        this.isFresh = isFresh;
         this.stateMachine = stateMachine;
         this.loop = loop;
         this.applier = applier;
@@ -199,11 +191,6 @@ public final class Replica implements Comparable<Replica> {
     /// For any thread.
     RaftLoop loop() {
         return loop;
-    }
-
-    /// For any thread.
-    public boolean isFresh() {
-        return isFresh;
     }
 
     /// For the applier, which is the only one to call it.
@@ -280,7 +267,7 @@ public final class Replica implements Comparable<Replica> {
             raft.readIndex(reads.lastAsked());
         }
         NodeId leader = leader();
-        if (membership.isNewcomer() && !isFresh && ticks % TICKS_PER_CLAIM == 0 && leader != null) {
+        if (membership.isNewcomer() && ticks % TICKS_PER_CLAIM == 0 && leader != null) {
             membership.claim(leader);
         }
         if (ticksSinceOpened < eagerTicks) {
@@ -340,12 +327,8 @@ public final class Replica implements Comparable<Replica> {
     /// know any more: it gives no vote, and takes nobody's word for what it has. Nor is it filled from
     /// the beginning of the log, which does not say who belonged to the group at first. Its answer to a
     /// heartbeat confirms no read: it may have voted for a newer leader.
-    ///
-    /// A fresh one votes: otherwise a region could never elect a leader if most of its members had skipped its split.
     private void receiveAsNewcomer(Message message) {
-        if (isFresh && message instanceof Message.VoteRequest) {
-            raft.step(message);
-        } else if (message instanceof Message.Append append && append.index() > 0) {
+        if (message instanceof Message.Append append && append.index() > 0) {
             // Once a tick is enough to be found out: a leader that believes in what was
             // acknowledged
             // here answers each refusal with the same entries.
@@ -379,17 +362,9 @@ public final class Replica implements Comparable<Replica> {
     /// Somebody says that this node is no member as of an entry. Where the log here goes further, it may
     /// have become one again since, and what it acknowledged may count.
     void removed(long index) {
-        if (!membership.isNewcomer()
-                && raft.lastIndex() <= index
-                && !snapshots.isInstalling()
-                && hasHandedOnCommitted()) {
+        if (!membership.isNewcomer() && raft.lastIndex() <= index && !snapshots.isInstalling()) {
             leave(index);
         }
-    }
-
-    /// Until then the log is neither replaced nor given up: its entries may make groups that count on this node.
-    private boolean hasHandedOnCommitted() {
-        return givenIndex >= raft.commitIndex();
     }
 
     /// See [io.quorate.raftstore.RaftStore#drop].
@@ -576,7 +551,7 @@ public final class Replica implements Comparable<Replica> {
         if (snapshots.isInstalling(key) || install.to() != raft.id()) {
             return;
         }
-        if (hasHandedOnCommitted() && snapshots.arrive(key)) {
+        if (snapshots.arrive(key)) {
             raft.step(install);
         } else {
             loop.drop(key);
@@ -717,7 +692,7 @@ public final class Replica implements Comparable<Replica> {
         if (ready.hardState() != null) {
             hardStateToWrite = ready.hardState();
         }
-        mustWriteHardState |= mustRecordCommit(ready.committed());
+        mustWriteHardState |= changesMembers(ready.committed());
         compaction.write(task.batch());
         Key begun = null;
         if (ready.snapshot() != null) {
@@ -792,9 +767,9 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    private boolean mustRecordCommit(List<Entry> committed) {
+    private static boolean changesMembers(List<Entry> committed) {
         for (Entry entry : committed) {
-            if (entry.kind() != EntryKind.NORMAL || stateMachine.makesGroups(entry.data())) {
+            if (entry.kind() != EntryKind.NORMAL) {
                 return true;
             }
         }

@@ -102,10 +102,9 @@ public final class ReplicaMembers {
         former.changed(before, members);
     }
 
-    /// A snapshot was installed, and with it its members. Some who had left may be back.
+    /// A snapshot was installed, and with it its members.
     public void installed() {
         members = ConfStates.of(raft.confState());
-        former.changed(members, members);
     }
 
     /// Leadership is lost: the next leader hears for itself.

@@ -2,9 +2,12 @@ package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.embedded.QuorateCluster;
+import io.quorate.embedded.junit.QuorateTest;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -12,6 +15,7 @@ import java.sql.Statement;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -98,6 +102,23 @@ class ManualJavaTest {
     private static void execute(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
+        }
+    }
+
+    @Nested
+    @QuorateTest
+    class FailoverExample {
+        @Test
+        void aRowOutlivesItsLeader(DataSource database, QuorateCluster cluster)
+                throws SQLException {
+            try (Connection connection = database.getConnection()) {
+                connection.createStatement().execute("CREATE TABLE item AS SELECT 7 AS id");
+            }
+            cluster.killLeaderOf("item");
+            try (Connection connection = database.getConnection()) {
+                ResultSet rows = connection.createStatement().executeQuery("TABLE item");
+                assertTrue(rows.next());
+            }
         }
     }
 }

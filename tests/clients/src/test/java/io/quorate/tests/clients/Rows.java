@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Statements and their rows as text.
-final class Rows {
+public final class Rows {
     private Rows() {}
 
-    static void execute(Connection connection, String... statements) throws SQLException {
+    public static void execute(Connection connection, String... statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -19,7 +19,7 @@ final class Rows {
         }
     }
 
-    static List<String> query(Connection connection, String sql) throws SQLException {
+    public static List<String> query(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             return all(rows);
@@ -27,7 +27,7 @@ final class Rows {
     }
 
     /// The rest of the rows, their columns parted by `|`.
-    static List<String> all(ResultSet rows) throws SQLException {
+    public static List<String> all(ResultSet rows) throws SQLException {
         int columns = rows.getMetaData().getColumnCount();
         List<String> lines = new ArrayList<>();
         while (rows.next()) {
@@ -41,7 +41,7 @@ final class Rows {
     }
 
     /// The named columns of all rows.
-    static List<String> columns(ResultSet rows, String... names) throws SQLException {
+    public static List<String> columns(ResultSet rows, String... names) throws SQLException {
         List<String> lines = new ArrayList<>();
         while (rows.next()) {
             List<String> values = new ArrayList<>();

@@ -1,0 +1,5 @@
+/// A Spring Boot application on Quorate.
+@NullMarked
+package io.quorate.example;
+
+import org.jspecify.annotations.NullMarked;

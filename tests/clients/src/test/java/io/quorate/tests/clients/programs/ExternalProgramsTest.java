@@ -1,0 +1,153 @@
+package io.quorate.tests.clients.programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.embedded.QuorateCluster;
+import io.quorate.embedded.junit.QuorateTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Clients that run as processes of their own. The Python ones need Debian's packages, which `.ci/run` names.
+@QuorateTest
+class ExternalProgramsTest {
+    private static final Path PROGRAMS = Path.of("src/test/resources/programs");
+    private static final String PYTHON = System.getProperty("quorate.python", "/usr/bin/python3");
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private final QuorateCluster cluster;
+
+    @TempDir Path work;
+
+    ExternalProgramsTest(QuorateCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"psycopg", "asyncpg"})
+    void pythonDriver(String driver) throws Exception {
+        assumeInstalled(driver);
+        assertThat(AppDatabase.create(cluster, driver).run(PROGRAMS, PYTHON, driver + "_client.py"))
+                .endsWith("passed\n");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void django() throws Exception {
+        assumeInstalled("django");
+        AppDatabase database = AppDatabase.create(cluster, "django");
+        copy(PROGRAMS.resolve("django"));
+        manage(database, "makemigrations", "shop");
+        assertThat(manage(database, "migrate")).contains("Applying shop.0001_initial... OK");
+        assertThat(manage(database, "test", "--noinput")).contains("Ran 5 tests");
+        assertThat(manage(database, "inspectdb", "shop_product"))
+                .contains("owner = models.ForeignKey", "models.JSONField()");
+
+        manage(
+                database,
+                "shell",
+                "-c",
+                "from shop.models import *; Product.objects.create(owner=User.objects.create(), name='é', price=2)");
+        String dump = manage(database, "dumpdata", "auth.user", "shop");
+        Files.writeString(work.resolve("dump.json"), dump);
+        manage(database, "flush", "--noinput");
+        assertThat(database.query("TABLE shop_product")).isEmpty();
+        manage(database, "loaddata", "dump.json");
+        assertThat(manage(database, "dumpdata", "auth.user", "shop")).isEqualTo(dump).contains("é");
+
+        manage(database, "migrate", "auth", "zero");
+        assertThat(database.query("SELECT to_regclass('shop_product')")).containsExactly("null");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void nodePostgres() throws Exception {
+        AppDatabase database = AppDatabase.create(cluster, "node_postgres");
+        copy(PROGRAMS.resolve("node"));
+        database.run(work, "npm", "ci", "--ignore-scripts", "--no-audit");
+        assertThat(database.run(work, "node", "client.js")).endsWith("passed\n");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void spark() throws Exception {
+        AppDatabase database = AppDatabase.create(cluster, "spark");
+        copy(PROGRAMS.resolve("spark"));
+        database.run(
+                work,
+                "mvn",
+                "-B",
+                "-q",
+                "dependency:build-classpath",
+                "-Dmdep.outputFile=classpath");
+        String output =
+                database.run(
+                        work,
+                        JAVA,
+                        "-XX:TieredStopAtLevel=1",
+                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.util.calendar=ALL-UNNAMED",
+                        "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
+                        "-cp",
+                        Files.readString(work.resolve("classpath")),
+                        "SparkClient.java",
+                        database.url(0),
+                        database.url(1));
+        assertThat(output).contains("partitions=4 rows=10000 differences=0");
+        assertThat(database.query("TABLE total ORDER BY shop"))
+                .containsExactly("shop 0|0.03", "shop 1|0.05", "shop 2|0.07");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void springBootExample() throws Exception {
+        AppDatabase database = AppDatabase.create(cluster, "bank");
+        copy(Path.of("../../examples/spring-boot"));
+        database.run(work, "mvn", "-B", "-q", "package");
+        assertThat(
+                        database.run(
+                                work,
+                                JAVA,
+                                "-jar",
+                                "target/quorate-example-1.jar",
+                                "--spring.datasource.url=" + database.url(0),
+                                "--spring.datasource.username=" + database.name(),
+                                "--spring.datasource.password=" + AppDatabase.PASSWORD))
+                .contains("100 transfers, total 10000");
+    }
+
+    private String manage(AppDatabase database, String... arguments)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(PYTHON, "-m", "django"));
+        command.addAll(List.of(arguments));
+        command.add("--settings=settings");
+        return database.run(work, command.toArray(String[]::new));
+    }
+
+    private static void assumeInstalled(String module) throws IOException, InterruptedException {
+        Assumptions.assumeTrue(
+                Files.exists(Path.of(PYTHON))
+                        && new ProcessBuilder(PYTHON, "-c", "import " + module).start().waitFor()
+                                == 0,
+                module + " is not installed");
+    }
+
+    private void copy(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, work.resolve(directory.relativize(file)));
+            }
+        }
+    }
+}
