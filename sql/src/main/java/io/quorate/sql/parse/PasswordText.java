@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 public final class PasswordText {
     private static final Pattern KEYWORD = Pattern.compile("(?i)\\bpassword\\b");
     private static final Pattern BEFORE_LITERAL =
-            Pattern.compile("(?i)\\bpassword(?=\\s*+(?:e?'|u&'|\\$(?!\\d)|/\\*|--))");
+            Pattern.compile("(?i)(?<!')\\bpassword(?=\\s*+(?:e?'|u&'|\\$(?!\\d)|/\\*|--))");
     private static final Pattern ROLE_STATEMENT =
             Pattern.compile("(?i)\\b(?:create|alter)\\s++(?:role|user|group)\\b");
 

@@ -136,12 +136,16 @@ final class SecureClusterTest {
             for (int round = 0; round < 4; round++) {
                 run(second, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM kept");
                 prepared.execute();
+                String granted = value(admin, "SELECT clock_timestamp()");
                 run(
                         admin,
                         round % 2 == 0
                                 ? "REVOKE SELECT ON kept FROM readers"
                                 : "REVOKE readers FROM rita");
                 refused("42501", prepared::execute);
+                refused(
+                        "42501",
+                        () -> run(third, "SELECT * FROM kept AS OF SYSTEM TIME '" + granted + "'"));
                 refused("42501", () -> run(second, "SELECT * FROM kept"));
                 run(second, "ROLLBACK");
                 run(admin, "GRANT SELECT ON kept TO readers; GRANT readers TO rita");
@@ -209,6 +213,8 @@ final class SecureClusterTest {
                         .contains("ALTER USER")
                         .doesNotContain("hunter2");
             }
+            refused("42601", () -> run(paula, "SELECT 'password' FROM WHERE"))
+                    .hasMessageContaining("at or near");
             for (String typo :
                     List.of(
                             "ALTER USER paula PASSWORD hunter2",
