@@ -11,11 +11,15 @@ import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.api.BackupWire;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.backup.BackupAccess;
+import io.quorate.sql.backup.BackupSession;
+import io.quorate.sql.backup.Backups;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -77,6 +81,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final Services services;
     private final CatalogUpgrade upgrade = new CatalogUpgrade();
     private final ConnectionSlots slots;
+    private final Backups backups;
     private final Logins logins;
     private final AtomicInteger sessionsOpened = new AtomicInteger();
     private final Map<Integer, SqlSession> sessions = new ConcurrentHashMap<>();
@@ -215,6 +220,15 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         monitor,
                         regions);
+        backups =
+                new Backups(
+                        env,
+                        transactions,
+                        oracle,
+                        meta,
+                        schemas.store(),
+                        services.sessions(),
+                        regions);
         env.metrics().gauge("quorate_sql_sessions_open", sessions::size);
     }
 
@@ -259,13 +273,21 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         return new TableBoundaries(() -> schemas.leases().current());
     }
 
+    /// Whether an unfinished restore keeps SQL clients out, as far as this node knows. Asks no other node.
+    public boolean isClosedForRestore() {
+        Catalog catalog = schemas.leases().current();
+        return catalog != null && Backups.isClosed(catalog);
+    }
+
     /// Knows which rows belong to no table any more. Once per engine.
     public Graveyard graveyard() {
-        return services.notifications()
-                .withExpired(
-                        new DeadStorages(
-                                schemas,
-                                new TemporaryRows(env, meta::currentNodes, this::temporaryRows)));
+        return backups.guard(
+                services.notifications()
+                        .withExpired(
+                                new DeadStorages(
+                                        schemas,
+                                        new TemporaryRows(
+                                                env, meta::currentNodes, this::temporaryRows))));
     }
 
     private List<ByteSlice> temporaryRows() {
@@ -339,6 +361,10 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     @Override
     public Session open(String user, String database, Map<String, String> settings, Client client) {
         RoleDescriptor role = logins.loginRole(user);
+        if (settings.containsKey(BackupWire.SETTING)) {
+            return newBackupSession(role);
+        }
+        backups.requireOpen(schemas.catalog());
         DatabaseDescriptor target = DatabaseAccess.find(schemas, database);
         logins.admit(role, target, services.sessions());
         DatabaseAccess.requireRoom(target, schemas.catalog(), user, services.sessions());
@@ -366,6 +392,13 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         Client.LOCAL)) {
             session.resumeIndexJobs(table);
         }
+    }
+
+    private Session newBackupSession(RoleDescriptor user) {
+        Runnable authorize = () -> BackupAccess.requireSuperuser(schemas, user);
+        authorize.run();
+        slots.acquire();
+        return new BackupSession(env, freeProcessId(), backups, authorize, slots::release);
     }
 
     /// The numbers of a node wrap around, and a session may outlast that.

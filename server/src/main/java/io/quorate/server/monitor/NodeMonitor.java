@@ -47,6 +47,9 @@ public final class NodeMonitor implements AutoCloseable {
 
     /// Why clients should go elsewhere; null if the node accepts them and can commit. Waits at most two seconds.
     public @Nullable String whyNotReady() {
+        if (sql.isClosedForRestore()) {
+            return "a restore of this cluster is not finished";
+        }
         return servesClients.getAsBoolean()
                 ? probe.problem()
                 : "the node does not accept SQL clients";

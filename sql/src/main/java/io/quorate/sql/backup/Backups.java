@@ -107,9 +107,14 @@ public final class Backups implements BackupService {
 
     /// Throws if a restore has closed the cluster. Reads nothing while a database is open.
     public void requireOpen(Catalog catalog) {
-        if (catalog.databases().stream().noneMatch(DatabaseDescriptor::allowsConnections)) {
+        if (isClosed(catalog)) {
             requireNoRestore();
         }
+    }
+
+    /// Only a restore closes all databases: SQL cannot close the one that it runs in.
+    public static boolean isClosed(Catalog catalog) {
+        return catalog.databases().stream().noneMatch(DatabaseDescriptor::allowsConnections);
     }
 
     /// Adds the holds of backups, and spares the rows of an unfinished restore, which no catalog names.

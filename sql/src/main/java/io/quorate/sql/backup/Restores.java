@@ -35,6 +35,7 @@ final class Restores {
     private static final Logger log = LoggerFactory.getLogger(Restores.class);
 
     private static final long POLL_NANOS = 20_000_000L;
+    private static final long SESSIONS_END_NANOS = 30_000_000_000L;
 
     /// The oracle's clock is waited for if it is at most so far behind the backup.
     private static final long CLOCK_WAIT_MILLIS = 10_000;
@@ -219,7 +220,14 @@ final class Restores {
 
     /// Their temporary tables and roles have ids that mean something else in the backup.
     private void endSessions() {
+        long deadline = env.clock().nanos() + SESSIONS_END_NANOS;
         for (List<SessionActivity> open = sessions.all(); !open.isEmpty(); open = sessions.all()) {
+            if (env.clock().nanos() - deadline > 0) {
+                throw new QuorateException(
+                                ErrorCode.OBJECT_IN_USE,
+                                "session " + open.getFirst().processId() + " does not end")
+                        .withHint("Close it or restart its node, then run the restore again.");
+            }
             open.forEach(session -> sessions.end(session.processId()));
             pause();
         }
