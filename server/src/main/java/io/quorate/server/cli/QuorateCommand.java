@@ -20,6 +20,8 @@ import picocli.CommandLine.Command;
             CertCommand.class,
             StatusCommand.class,
             DecommissionCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             DemoCommand.class,
             LabCommand.class,
             SltCommand.class,

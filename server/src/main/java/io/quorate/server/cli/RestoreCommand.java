@@ -1,0 +1,72 @@
+package io.quorate.server.cli;
+
+import io.quorate.server.backup.RestoreJob;
+import io.quorate.tso.api.Timestamp;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `quorate restore`.
+@Command(
+        name = "restore",
+        description = "Restores a backup into a running, empty cluster of any size.",
+        mixinStandardHelpOptions = true)
+final class RestoreCommand implements Callable<Integer> {
+    @Spec private @Nullable CommandSpec spec;
+
+    @Mixin private BackupOptions options = new BackupOptions();
+
+    @Parameters(paramLabel = "DIRECTORY", description = "as it was given to `quorate backup`")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--time",
+            paramLabel = "TIME",
+            description =
+                    "any time that the backups cover, with its zone: 2026-01-31T12:00:00Z or '2026-01-31 13:00:00.5+01' (default: the newest backup)")
+    private @Nullable String time;
+
+    @Option(
+            names = "--check",
+            description =
+                    "only verify the files and show the times that they cover; needs no cluster")
+    private boolean check;
+
+    @Override
+    public Integer call() throws IOException {
+        RestoreJob job =
+                new RestoreJob(
+                        options.context(Objects.requireNonNull(spec).commandLine().getOut()),
+                        directory);
+        Timestamp at = time == null ? null : job.timestampOf(instant(time));
+        if (check) {
+            job.check(at);
+        } else {
+            job.run(at);
+        }
+        return 0;
+    }
+
+    /// ISO 8601, or PostgreSQL's output of a `timestamptz`.
+    private static Instant instant(String text) {
+        try {
+            return OffsetDateTime.parse(text.replaceFirst("^(\\d{4}-\\d\\d-\\d\\d) ", "$1T"))
+                    .toInstant();
+        } catch (DateTimeParseException malformed) {
+            throw new IllegalArgumentException(
+                    "--time is a time with its zone, like 2026-01-31T12:00:00Z, not " + text,
+                    malformed);
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.quorate.tests.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.SplitConfig;
+import io.quorate.server.backup.BackupJob;
+import io.quorate.server.backup.Gateways;
+import io.quorate.server.backup.JobContext;
+import io.quorate.server.backup.RestoreJob;
+import io.quorate.sim.SimMachine;
+import io.quorate.sim.SimRandom;
+import io.quorate.sim.SimWorld;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.api.BackupWire;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Session;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.GarbageConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A simulated cluster in a world of its own, as SQL clients and the backup commands see it. Its regions and pages are
+/// tiny, and it keeps old versions for a second.
+final class BackupCluster implements Gateways, AutoCloseable {
+    private static final SplitConfig SPLITS =
+            new SplitConfig(20_000, 0, 200_000_000L, 5_000_000_000L);
+    private static final GarbageConfig GARBAGE = new GarbageConfig(1_000, 1_000_000_000L);
+    private static final long POLL_NANOS = 50_000_000L;
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
+    private static final long DAY_MILLIS = 86_400_000;
+
+    private static final Set<ErrorCode> PASSING =
+            Set.of(
+                    ErrorCode.CONNECTION_FAILURE,
+                    ErrorCode.CANNOT_CONNECT_NOW,
+                    ErrorCode.SERIALIZATION_FAILURE,
+                    ErrorCode.NEWER_ROW,
+                    ErrorCode.DEADLOCK_DETECTED,
+                    ErrorCode.LOCK_NOT_AVAILABLE,
+                    ErrorCode.SNAPSHOT_TOO_OLD,
+                    ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
+                    ErrorCode.ADMIN_SHUTDOWN);
+
+    final SimWorld world;
+    private final SimRandom random;
+    private final Map<NodeId, Life> lives = new TreeMap<>();
+
+    /// Runs before each call of a backup or restore.
+    Runnable beforeCall = () -> {};
+
+    private record Life(Cluster.Node node, Env machine, QuorateSql engine) {}
+
+    /// @param day by which its clocks are ahead
+    BackupCluster(long seed, int day) {
+        world = new SimWorld(seed);
+        random = world.random("backup");
+        Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
+        Cluster cluster = Cluster.withoutCollector(world, SPLITS, this::start);
+        cluster.mergeBy(node ->
+                lives.containsKey(node)
+                        ? lives.get(node).engine().mergePolicy()
+                        : (_, _, _) -> false);
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+    }
+
+    private void start(Cluster.Node node) {
+        QuorateSql engine =
+                new QuorateSql(
+                        node.env(),
+                        node.transactions(),
+                        node.tso().oracle(),
+                        node.tso().meta(),
+                        node.router(),
+                        1,
+                        4);
+        engine.start();
+        node.transactions()
+                .collectGarbage(node.tso().meta()::currentNodes, GARBAGE, engine.graveyard());
+        lives.put(
+                node.env().node(), new Life(node, world.machine(node.env().node()).env(), engine));
+    }
+
+    /// Runs the world until a client's work is done. All methods below block such a client.
+    <T> T client(Supplier<T> work) {
+        return world.call(world.env(), () -> outcome(work)).get();
+    }
+
+    Timestamp backup(Path directory, boolean isIncremental, Duration keepHistory) {
+        try {
+            return new BackupJob(context(), directory, random.nextLong())
+                    .run(isIncremental, keepHistory);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    boolean restore(Path directory, @Nullable Timestamp at) {
+        try {
+            new RestoreJob(context(), directory).run(at);
+            return true;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    Timestamp now() {
+        return retry(() -> on(random.nextInt(count()), life -> life.node().tso().oracle().next()));
+    }
+
+    void sleep(Duration time) {
+        world.env().tasks().sleepNanos(time.toNanos());
+    }
+
+    /// Runs a script in a new session on any node, and returns the rows of all its statements.
+    List<String> sql(String script) {
+        return sql(random.nextInt(count()), QuorateSql.DATABASE, script);
+    }
+
+    List<String> sql(int gateway, String database, String script) {
+        return on(
+                gateway,
+                life -> {
+                    try (Session session =
+                            life.engine().open(QuorateSql.SUPERUSER, database, Map.of())) {
+                        List<String> rows = new ArrayList<>();
+                        for (String statement : script.split(";")) {
+                            session.attend(() -> {
+                                try (Portal portal =
+                                        session.bind(
+                                                session.prepare(statement, new int[0]),
+                                                List.of(),
+                                                new boolean[0])) {
+                                    session.expectSync();
+                                    portal.execute(
+                                            0,
+                                            row ->
+                                                    rows.add(
+                                                            Stream.of(row)
+                                                                    .map(String::valueOf)
+                                                                    .collect(
+                                                                            Collectors.joining(
+                                                                                    " "))));
+                                }
+                                session.sync();
+                                return true;
+                            });
+                        }
+                        return rows;
+                    }
+                });
+    }
+
+    boolean isClosedForRestore(int gateway) {
+        return on(gateway, life -> life.engine().isClosedForRestore());
+    }
+
+    /// Repeats work that may fail because of faults.
+    <T> T retry(Supplier<T> work) {
+        while (true) {
+            try {
+                return work.get();
+            } catch (QuorateException error) {
+                requirePassing(error);
+                sleep(Duration.ofMillis(200));
+            }
+        }
+    }
+
+    static void requirePassing(QuorateException error) {
+        if (!PASSING.contains(error.code())) {
+            throw error;
+        }
+    }
+
+    @Override
+    public int count() {
+        return Cluster.NODES.size();
+    }
+
+    @Override
+    public Gateways.Connection connect(int index) {
+        return new Gateways.Connection() {
+            @Override
+            public ByteSlice call(ByteSlice request) {
+                beforeCall.run();
+                return on(index, life -> serve(life.engine(), request));
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private static ByteSlice serve(QuorateSql engine, ByteSlice request) {
+        try (Session session =
+                        engine.open(QuorateSql.SUPERUSER, "", Map.of(BackupWire.SETTING, "on"));
+                Portal portal =
+                        session.bind(
+                                session.prepare(BackupWire.STATEMENT, new int[0]),
+                                List.of(request),
+                                new boolean[] {true})) {
+            List<Object> reply = new ArrayList<>();
+            session.attend(() -> portal.execute(0, row -> reply.add(row[0])));
+            return (ByteSlice) reply.getFirst();
+        }
+    }
+
+    private JobContext context() {
+        return new JobContext(
+                this,
+                world.env().tasks(),
+                world.env().clock(),
+                1 + random.nextInt(4),
+                (int) random.between(50, 2_000),
+                random.between(2_000, 20_000),
+                _ -> {});
+    }
+
+    /// Fails as a connection does if the node dies or stays silent.
+    private <T> T on(int gateway, Function<Life, T> work) {
+        Life life = lives.get(Cluster.NODES.get(gateway));
+        Promise<Supplier<T>> result = new Promise<>();
+        if (isAlive(life)) {
+            life.machine()
+                    .tasks()
+                    .start("session", () -> result.complete(outcome(() -> work.apply(life))));
+        }
+        long deadline = world.nowNanos() + TIMEOUT_NANOS;
+        do {
+            result.await(world.env(), POLL_NANOS);
+        } while (!result.isDone() && isAlive(life) && world.nowNanos() < deadline);
+        if (!result.isDone()) {
+            throw new QuorateException(ErrorCode.CONNECTION_FAILURE, "the node does not answer");
+        }
+        return result.peek().get();
+    }
+
+    private static <T> Supplier<T> outcome(Supplier<T> work) {
+        try {
+            T value = work.get();
+            return () -> value;
+        } catch (QuorateException error) {
+            return () -> {
+                throw error;
+            };
+        }
+    }
+
+    private boolean isAlive(Life life) {
+        SimMachine machine = world.machine(life.machine().node());
+        return machine.up() && machine.env() == life.machine();
+    }
+
+    @Override
+    public void close() {
+        world.close();
+        assertThat(world.halts()).isEmpty();
+    }
+}
