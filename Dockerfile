@@ -18,6 +18,6 @@ COPY --from=build /opt/quorate /opt/quorate
 ENV QUORATE_HEAP=50% PGHOST=127.0.0.1 PGPORT=5433 PGUSER=quorate
 USER 10001:10001
 VOLUME /var/lib/quorate
-EXPOSE 5433 7433
+EXPOSE 5433 7433 8433
 HEALTHCHECK --interval=10s --timeout=8s --start-period=60s CMD ["pg_isready", "--timeout=5"]
 ENTRYPOINT ["/opt/quorate/bin/quorate"]

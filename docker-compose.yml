@@ -20,22 +20,25 @@ services:
     <<: *node
     command: ["node", "--id", "1", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
       "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+      "--http-host", "0.0.0.0",
       "--certs", "/etc/quorate/certs"]
-    ports: ["127.0.0.1:5433:5433"]
+    ports: ["127.0.0.1:5433:5433", "127.0.0.1:8433:8433"]
     volumes: ["n1:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   n2:
     <<: *node
     command: ["node", "--id", "2", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
       "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+      "--http-host", "0.0.0.0",
       "--certs", "/etc/quorate/certs"]
-    ports: ["127.0.0.1:5434:5433"]
+    ports: ["127.0.0.1:5434:5433", "127.0.0.1:8434:8433"]
     volumes: ["n2:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   n3:
     <<: *node
     command: ["node", "--id", "3", "--data", "/var/lib/quorate", "--listen", "0.0.0.0:7433",
       "--peers", "1=n1:7433,2=n2:7433,3=n3:7433", "--pg-host", "0.0.0.0", "--pg-port", "5433",
+      "--http-host", "0.0.0.0",
       "--certs", "/etc/quorate/certs"]
-    ports: ["127.0.0.1:5435:5433"]
+    ports: ["127.0.0.1:5435:5433", "127.0.0.1:8435:8433"]
     volumes: ["n3:/var/lib/quorate", "certs:/etc/quorate/certs:ro"]
   # Makes the certificate authority once, and a new node certificate each time. The nodes cannot read the authority's key.
   certificates:

@@ -92,7 +92,7 @@ function render({nodes, tables, problem}) {
   return [
     h('div.grid.medium', nodes.map(nodeCard)),
     card('Regions by table',
-      'Leaders / replicas per node. Requests are of the last second. A shared region counts whole for each table.',
+      'Leaders / replicas per node. Size and load are those of whole regions, which may also hold other tables or the catalog.',
       problem ? empty(`The regions cannot be listed: ${problem}.`) : tablesTable(tables, nodes)),
   ];
 }

@@ -18,10 +18,8 @@ function detail(row) {
       fact('Fastest', millis(row.min)), fact('Rows per call', decimal(row.calls ? row.rows / row.calls : null)),
       fact('Times planned', count(row.plans)), fact('Mean planning', millis(row.planning)),
       fact('Query id', row.id)),
-    h('div.grid.wide',
-      h('div.stack', h('h2', 'Statement'), h('pre', row.query)),
-      h('div.stack', h('h2', 'Recent plan'),
-        row.plan ? h('pre', row.plan) : h('p.muted', 'No plan was recorded for this statement.'))));
+    h('pre', row.query),
+    row.plan && [h('h2', 'Recent plan'), h('pre.plan', row.plan)]);
 }
 
 function statement(row) {
