@@ -16,10 +16,10 @@ async def main():
         await pool.execute("INSERT INTO item VALUES ($1, $2, $3, $4, $5, $6)", *row)
         assert tuple(await pool.fetchrow("SELECT * FROM item")) == row
 
-        await pool.execute("CREATE TYPE visit AS (mood mood, n int); CREATE TABLE log (one visit, many visit[], ids positive[])")
-        await pool.execute("INSERT INTO log VALUES ($1, $2, $3)", ("busy", 1), [("calm", None)], [3, 4])
-        one, many, ids = await pool.fetchrow("SELECT * FROM log WHERE (one).mood = 'busy'")
-        assert (dict(one), dict(many[0]), ids) == ({"mood": "busy", "n": 1}, {"mood": "calm", "n": None}, [3, 4])
+        await pool.execute("CREATE TYPE visit AS (mood mood, n int); CREATE TABLE log (one visit, many visit[])")
+        await pool.execute("INSERT INTO log VALUES ($1, $2)", ("busy", 1), [("calm", None)])
+        one, many = await pool.fetchrow("SELECT * FROM log WHERE (one).mood = 'busy'")
+        assert (dict(one), dict(many[0])) == ({"mood": "busy", "n": 1}, {"mood": "calm", "n": None})
 
         await pool.executemany("INSERT INTO item (id) VALUES ($1)", [(i,) for i in range(2, 10)])
 

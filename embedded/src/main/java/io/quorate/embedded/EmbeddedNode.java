@@ -10,6 +10,7 @@ import io.quorate.server.node.NodeFaults;
 import io.quorate.server.node.QuorateNode;
 import io.quorate.server.node.SharedHeap;
 import io.quorate.server.node.StorageConfig;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,7 +95,7 @@ final class EmbeddedNode {
                             shared.heap(),
                             shared.heap().budget().connectionsMax(),
                             shared.storage());
-            node.listen(new InetSocketAddress(HOST, port));
+            node.listen(new InetSocketAddress(InetAddress.ofLiteral(HOST), port));
             node.injectFaults(shared.commits());
             port = node.port();
             run = new Run(threads, network, node);

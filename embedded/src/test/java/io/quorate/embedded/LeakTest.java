@@ -7,6 +7,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class LeakTest {
                                         line.contains("io.quorate.")
                                                 || line.contains("io.netty.channel")))
                 .allMatch(line -> line.matches(".*(LeakTest|LongWaits).*"));
-        assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
+        assertThatThrownBy(() -> new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close())
                 .isInstanceOf(ConnectException.class);
         assertThat(openFiles()).noneMatch(file -> file.startsWith(work));
 
