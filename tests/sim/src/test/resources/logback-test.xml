@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Silent, because two worlds that log at once meet at the lock of the log. To see the log, repeat
+<!-- Silent, because the lines of two worlds would be mixed. To see the log, repeat
      one seed with -Dquorate.log=INFO. -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">

@@ -159,13 +159,30 @@ public final class RaftStore implements Closeable {
     /// those hold.
     public RaftGroup open(GroupId group, List<NodeId> voters, StateMachine stateMachine) {
         Membership born = Membership.ofVoters(voters);
-        return open(group, born, voters.isEmpty() ? null : voters.getFirst(), stateMachine);
+        return open(group, born, voters.isEmpty() ? null : voters.getFirst(), false, stateMachine);
     }
 
     /// Runs a replica that knows nothing of its group yet, not even who belongs to it: it takes no
     /// part in anything until a leader gives it a snapshot in which it is a member.
     public RaftGroup join(GroupId group, StateMachine stateMachine) {
-        return open(group, Membership.EMPTY, null, stateMachine);
+        return open(group, Membership.EMPTY, null, false, stateMachine);
+    }
+
+    /// As [#join], for a group that is younger than this store's log and of which that has [no trace][#hasTraceOf]. Such a
+    /// replica cannot have forgotten anything, so it votes, and takes a snapshot without leaving the group first.
+    public RaftGroup joinFresh(GroupId group, StateMachine stateMachine) {
+        Check.that(!hasTraceOf(group), "%s was never here", group);
+        return open(group, Membership.EMPTY, null, true, stateMachine);
+    }
+
+    /// Whether a group that is not open has or had entries in the log.
+    public boolean hasTraceOf(GroupId group) {
+        return log.hasTraceOf(group);
+    }
+
+    /// Whether the log is known to have lost something that was synced, and with it maybe every trace of a group.
+    public boolean hasDamage() {
+        return log.hasDamage();
     }
 
     /// Runs what this node has of a group, or joins it where it has nothing.
@@ -248,6 +265,11 @@ public final class RaftStore implements Closeable {
         unknown.tell(joiner::invited);
     }
 
+    /// Tells `joiner` of groups that are not open here and keep asking for this node's vote. Only [#joinFresh] helps them.
+    public void onUnknownCandidate(Joiner joiner) {
+        unknown.tellOfCandidates(joiner::invited);
+    }
+
     /// Tells `joiner` of that group alone, which may be asked for before other groups are open.
     public void onUnknownGroup(GroupId group, Joiner joiner) {
         unknown.tell(unknownGroup -> {
@@ -273,7 +295,11 @@ public final class RaftStore implements Closeable {
     }
 
     private RaftGroup open(
-            GroupId group, Membership born, @Nullable NodeId eager, StateMachine stateMachine) {
+            GroupId group,
+            Membership born,
+            @Nullable NodeId eager,
+            boolean isFresh,
+            StateMachine stateMachine) {
         Check.that(!replicas.containsKey(group), "%s is opened once", group);
         RaftLoop loop = loopOf(group);
         Applier applier = appliers.get(Math.floorMod(group.value(), appliers.size()));
@@ -306,6 +332,7 @@ public final class RaftStore implements Closeable {
                 new Replica(
                         group,
                         damaged ? null : eager,
+                        isFresh && !damaged,
                         stateMachine,
                         loop,
                         applier,
@@ -443,6 +470,7 @@ public final class RaftStore implements Closeable {
                 return new SnapshotReply.Received();
             }
             if (replica.handle().status().members().isEmpty()
+                    && !replica.isFresh()
                     && votes(install.snapshot().confState())) {
                 return new SnapshotReply.Refused(
                         "this node lost its replica of "

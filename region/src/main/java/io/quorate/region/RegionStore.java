@@ -79,6 +79,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final WriteThrottle throttle;
     private final StoreRanges ranges;
     private final MergedReplicas merged;
+    private final StoreBirth birth;
     private final TimestampOracle oracle;
     private final ConcurrentSkipListMap<RegionId, RegionReplica> replicas =
             new ConcurrentSkipListMap<>();
@@ -118,6 +119,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         ranges = new StoreRanges(env.clock(), engine::flush, this::hasAcceptedSnapshot);
         merged = new MergedReplicas(engine, ranges, this::mergedAway);
         this.oracle = oracle;
+        birth = new StoreBirth(engine);
         monitor = new EngineMonitor(env, engine);
         closer = new TimestampCloser(env, oracle, replicas);
         throttle = new WriteThrottle(env, monitor::backlog);
@@ -161,11 +163,14 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 new RegionDescriptor(
                         FIRST_REGION, new RegionEpoch(1, 1), KeyRange.ALL, List.copyOf(voters)));
         engine.write(batch);
-        engine.flush();
+        birth.set(FIRST_REGION);
     }
 
     /// Opens every region found on the engine and answers calls from now on.
     public void start() {
+        if (groups.hasDamage()) {
+            birth.set(null);
+        }
         List<RegionDescriptor> found = RegionRecords.readDescriptors(engine);
         ranges.own(found);
         // Snapshots are finished first: they may replace other replicas.
@@ -177,6 +182,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             open(region.id(), null);
         }
         groups.onUnknownGroup(this::join);
+        groups.onUnknownCandidate(this::joinIfFresh);
         flushLoop.start();
         sweepLoop.start();
         monitor.start();
@@ -239,6 +245,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         merged,
                         management.directoryHost(),
                         this::discardUnopened);
+        repeat("region-birth", REPORT_NANOS, () -> birth.drawIfUnknown(management.allocateIds()));
         repeat("region-stale", StaleReplicas.ROUND_NANOS, stale::round);
         repeat("region-unmerge", config.roundNanos(), merges::recover);
         mergeStarter =
@@ -387,9 +394,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 Timestamp newestRead,
                 Timestamp closedAt,
                 boolean parentLed) {
-            Birth birth = new Birth(newestRead, closedAt, parentLed ? env.node() : null);
+            Origin origin = new Origin(newestRead, closedAt, parentLed ? env.node() : null);
             env.tasks()
-                    .start("open-regions", () -> born.forEach(region -> open(region.id(), birth)));
+                    .start("open-regions", () -> born.forEach(region -> open(region.id(), origin)));
         }
 
         @Override
@@ -401,14 +408,25 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         @Override
         public void lost(RegionId region) {
             log.warn("replica joins anew, it lacks the source of a merge region={}", region);
-            groups.drop(region.group());
+            env.tasks().start("drop-" + region, () -> resignAndDrop(region.group()));
         }
+    }
+
+    /// The followers of an idle group wait for its leader as long as its store is up.
+    private void resignAndDrop(GroupId id) {
+        RaftGroup group = groups.group(id);
+        for (int tries = 0; group != null && group.status().leading() && !closed; tries++) {
+            List<NodeId> voters = group.status().voters();
+            group.transferLeadership(voters.get(tries % voters.size()));
+            env.tasks().sleepNanos(REPORT_NANOS);
+        }
+        groups.drop(id);
     }
 
     /// What a region inherits from the one that it was split off.
     ///
     /// @param leader who should lead it first; null if nobody in particular
-    private record Birth(Timestamp newestRead, Timestamp closedAt, @Nullable NodeId leader) {}
+    private record Origin(Timestamp newestRead, Timestamp closedAt, @Nullable NodeId leader) {}
 
     private void mergedAway(RegionId region) {
         RegionReplica replica = replicas.remove(region);
@@ -420,8 +438,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     /// Opens a region if the engine still has it.
     ///
-    /// @param birth null for one that was found at the start
-    private void open(RegionId id, @Nullable Birth birth) {
+    /// @param origin null for one that was found at the start
+    private void open(RegionId id, @Nullable Origin origin) {
         whileNothingChanges(() -> {
             RegionDescriptor region = RegionRecords.descriptor(engine, id);
             if (closed || replicas.containsKey(id)) {
@@ -431,24 +449,24 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             if (region == null) {
                 ranges.release(id);
             } else if (groups.isDamaged(id.group())
-                    || (birth != null
+                    || (origin != null
                             && (groups.hasLeft(id.group()) || groups.group(id.group()) != null))) {
                 joinAnew(region);
             } else {
                 open(
                         region,
-                        birth == null ? new Birth(Timestamp.ZERO, Timestamp.ZERO, null) : birth);
+                        origin == null ? new Origin(Timestamp.ZERO, Timestamp.ZERO, null) : origin);
             }
         });
     }
 
-    private void open(RegionDescriptor region, Birth birth) {
-        RegionReplica replica = new RegionReplica(context, region, birth.newestRead());
-        replica.closed().closeAt(birth.closedAt(), 0);
+    private void open(RegionDescriptor region, Origin origin) {
+        RegionReplica replica = new RegionReplica(context, region, origin.newestRead());
+        replica.closed().closeAt(origin.closedAt(), 0);
         replica.open(
                 groups.open(
                         region.id().group(),
-                        votersFrom(region.replicas(), birth.leader()),
+                        votersFrom(region.replicas(), origin.leader()),
                         replica.stateMachine()));
         replicas.put(region.id(), replica);
         if (replica.isSweepBehind()) {
@@ -489,6 +507,17 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         });
     }
 
+    /// A region that has no leader yet may need this store's vote.
+    private void joinIfFresh(GroupId group) {
+        if (isFresh(new RegionId(group.value()))) {
+            join(group);
+        }
+    }
+
+    private boolean isFresh(RegionId region) {
+        return birth.precedes(region) && !groups.hasTraceOf(region.group());
+    }
+
     /// The log lost or discarded something of the region, which waits for a snapshot now. Its records go, so that
     /// nothing relies on its data; that stays until other data takes its place.
     private void joinAnew(RegionDescriptor region) {
@@ -510,7 +539,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             return;
         }
         RegionReplica replica = RegionReplica.unborn(context, id);
-        replica.open(groups.join(id.group(), replica.stateMachine()));
+        replica.open(
+                isFresh(id)
+                        ? groups.joinFresh(id.group(), replica.stateMachine())
+                        : groups.join(id.group(), replica.stateMachine()));
         replicas.put(id, replica);
         log.info("joined region={}", id);
     }

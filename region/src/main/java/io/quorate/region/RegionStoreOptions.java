@@ -4,7 +4,7 @@ package io.quorate.region;
 ///     waiting for another transaction's lock is not counted
 /// @param flushIntervalNanos unflushed changes older than this are flushed, so that the log may go
 /// @param flushBytes as many unflushed bytes are flushed at once
-/// @param garbageMin fewer records written are never worth looking for versions nobody sees
+/// @param garbageMin fewer records written are worth a sweep only in a region that has few
 /// @param memoBytesMax how much programs may remember of rows that do not change
 /// @param memoKeysMin fewer neighbouring keys are not remembered
 /// @param rowCacheBytesMax how much there may be of rows that were read by their keys

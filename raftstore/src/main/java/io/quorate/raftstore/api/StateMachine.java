@@ -38,6 +38,12 @@ public interface StateMachine {
         return null;
     }
 
+    /// Whether applying this entry makes other groups. A replica then records that it is committed before they can promise
+    /// anything, and makes them again after a crash whatever has become of its own group. Asked on any thread.
+    default boolean makesGroups(ByteSlice data) {
+        return false;
+    }
+
     /// The group that placement is to give the same voters as this one, for a merge; null if there is none. Asked of
     /// the leader, on any thread.
     default @Nullable GroupId mergePartner() {

@@ -52,11 +52,16 @@ public final class Replica implements Comparable<Replica> {
     private static final int TICKS_PER_CLAIM = 5;
 
     /// A leader sends something every few ticks to a member that waits for a snapshot.
-    private static final int UNWANTED_TICKS = 200;
+    private static final int UNWANTED_TICKS = 600;
 
     private final GroupId id;
     private final @Nullable NodeId eager;
     private final StateMachine stateMachine;
+
+    /// Whether this node is known never to have had a replica of the group. While it waits for its first snapshot it is then
+    /// like any member that lags.
+    private final boolean isFresh;
+
     private final RaftLoop loop;
     private final Applier applier;
     private final Surroundings around;
@@ -76,7 +81,8 @@ public final class Replica implements Comparable<Replica> {
 
     /// The newest hard state that is not with the log writer. One that only tells of a higher commit
     /// index waits for the next write: nobody was promised anything of it. Not so where members changed:
-    /// replicas that had forgotten after a crash that they vote would never elect a leader.
+    /// replicas that had forgotten after a crash that they vote would never elect a leader. Nor where
+    /// an entry [makes groups][StateMachine#makesGroups].
     private @Nullable HardState hardStateToWrite;
 
     private boolean mustWriteHardState;
@@ -142,6 +148,7 @@ public final class Replica implements Comparable<Replica> {
     public Replica(
             GroupId id,
             @Nullable NodeId eager,
+            boolean isFresh,
             StateMachine stateMachine,
             RaftLoop loop,
             Applier applier,
@@ -149,6 +156,7 @@ public final class Replica implements Comparable<Replica> {
             Opening opening) {
         this.id = id;
         this.eager = eager;
+        this.isFresh = isFresh;
         this.stateMachine = stateMachine;
         this.loop = loop;
         this.applier = applier;
@@ -191,6 +199,11 @@ public final class Replica implements Comparable<Replica> {
     /// For any thread.
     RaftLoop loop() {
         return loop;
+    }
+
+    /// For any thread.
+    public boolean isFresh() {
+        return isFresh;
     }
 
     /// For the applier, which is the only one to call it.
@@ -267,7 +280,7 @@ public final class Replica implements Comparable<Replica> {
             raft.readIndex(reads.lastAsked());
         }
         NodeId leader = leader();
-        if (membership.isNewcomer() && ticks % TICKS_PER_CLAIM == 0 && leader != null) {
+        if (membership.isNewcomer() && !isFresh && ticks % TICKS_PER_CLAIM == 0 && leader != null) {
             membership.claim(leader);
         }
         if (ticksSinceOpened < eagerTicks) {
@@ -327,8 +340,12 @@ public final class Replica implements Comparable<Replica> {
     /// know any more: it gives no vote, and takes nobody's word for what it has. Nor is it filled from
     /// the beginning of the log, which does not say who belonged to the group at first. Its answer to a
     /// heartbeat confirms no read: it may have voted for a newer leader.
+    ///
+    /// A fresh one votes: otherwise a region could never elect a leader if most of its members had skipped its split.
     private void receiveAsNewcomer(Message message) {
-        if (message instanceof Message.Append append && append.index() > 0) {
+        if (isFresh && message instanceof Message.VoteRequest) {
+            raft.step(message);
+        } else if (message instanceof Message.Append append && append.index() > 0) {
             // Once a tick is enough to be found out: a leader that believes in what was
             // acknowledged
             // here answers each refusal with the same entries.
@@ -362,9 +379,17 @@ public final class Replica implements Comparable<Replica> {
     /// Somebody says that this node is no member as of an entry. Where the log here goes further, it may
     /// have become one again since, and what it acknowledged may count.
     void removed(long index) {
-        if (!membership.isNewcomer() && raft.lastIndex() <= index && !snapshots.isInstalling()) {
+        if (!membership.isNewcomer()
+                && raft.lastIndex() <= index
+                && !snapshots.isInstalling()
+                && hasHandedOnCommitted()) {
             leave(index);
         }
+    }
+
+    /// Until then the log is neither replaced nor given up: its entries may make groups that count on this node.
+    private boolean hasHandedOnCommitted() {
+        return givenIndex >= raft.commitIndex();
     }
 
     /// See [io.quorate.raftstore.RaftStore#drop].
@@ -551,7 +576,7 @@ public final class Replica implements Comparable<Replica> {
         if (snapshots.isInstalling(key) || install.to() != raft.id()) {
             return;
         }
-        if (snapshots.arrive(key)) {
+        if (hasHandedOnCommitted() && snapshots.arrive(key)) {
             raft.step(install);
         } else {
             loop.drop(key);
@@ -692,7 +717,7 @@ public final class Replica implements Comparable<Replica> {
         if (ready.hardState() != null) {
             hardStateToWrite = ready.hardState();
         }
-        mustWriteHardState |= changesMembers(ready.committed());
+        mustWriteHardState |= mustRecordCommit(ready.committed());
         compaction.write(task.batch());
         Key begun = null;
         if (ready.snapshot() != null) {
@@ -767,9 +792,9 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
-    private static boolean changesMembers(List<Entry> committed) {
+    private boolean mustRecordCommit(List<Entry> committed) {
         for (Entry entry : committed) {
-            if (entry.kind() != EntryKind.NORMAL) {
+            if (entry.kind() != EntryKind.NORMAL || stateMachine.makesGroups(entry.data())) {
                 return true;
             }
         }

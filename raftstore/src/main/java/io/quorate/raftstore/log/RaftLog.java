@@ -190,6 +190,17 @@ public final class RaftLog implements Closeable {
         return quarantine.contains(group);
     }
 
+    /// Whether it is known to have lost something that was synced, of any group.
+    public boolean hasDamage() {
+        return !quarantine.isEmpty();
+    }
+
+    /// Whether a group that is not open has or had entries here.
+    public boolean hasTraceOf(GroupId group) {
+        GroupLog found = recovered.get(group);
+        return (found != null && found.lastIndex() > 0) || tombstone(group) > 0 || isDamaged(group);
+    }
+
     /// Says that a group is about to be opened. Where damage may have taken every trace of a group, the
     /// group counts as damaged from now on, and what is returned must be written before anything else
     /// is of it; null if there is nothing to write.

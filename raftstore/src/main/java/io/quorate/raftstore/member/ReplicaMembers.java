@@ -102,9 +102,10 @@ public final class ReplicaMembers {
         former.changed(before, members);
     }
 
-    /// A snapshot was installed, and with it its members.
+    /// A snapshot was installed, and with it its members. Some who had left may be back.
     public void installed() {
         members = ConfStates.of(raft.confState());
+        former.changed(members, members);
     }
 
     /// Leadership is lost: the next leader hears for itself.

@@ -5,8 +5,8 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.Message;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.RaftBatch;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /// Messages of groups that are not open here. Mostly such a group is about to be opened, by a split
 /// that is not applied yet; where a leader goes on sending for some time, this node was made a member
-/// of a group it has nothing of.
+/// of a group it has nothing of. Where a candidate does, it skipped the split.
 public final class UnknownGroups {
     /// A leader is believed after so many election timeouts.
     private static final int TIMEOUTS_BEFORE_JOINING = 3;
@@ -25,10 +25,13 @@ public final class UnknownGroups {
     private final long patienceNanos;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// When each was first heard of. Guarded by `lock`.
-    private final TreeMap<GroupId, Long> firstHeardNanos = new TreeMap<>();
+    /// Guarded by `lock`, the longest silent first.
+    private final LinkedHashMap<GroupId, Heard> heard = new LinkedHashMap<>();
+
+    private record Heard(long firstNanos, long lastNanos) {}
 
     private final List<Consumer<GroupId>> joiners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<GroupId>> voters = new CopyOnWriteArrayList<>();
 
     public UnknownGroups(Env env, long electionMillis) {
         this.env = env;
@@ -39,6 +42,10 @@ public final class UnknownGroups {
         joiners.add(joiner);
     }
 
+    public void tellOfCandidates(Consumer<GroupId> voter) {
+        voters.add(voter);
+    }
+
     /// Looks at what arrived, on the network's thread.
     public void look(RaftBatch batch, Predicate<GroupId> isOpen) {
         if (joiners.isEmpty()) {
@@ -46,13 +53,22 @@ public final class UnknownGroups {
         }
         for (GroupMessages messages : batch.groups()) {
             GroupId group = messages.group();
-            if (!isOpen.test(group) && isFromLeader(messages) && isPersistent(group)) {
+            if (isOpen.test(group)) {
+                continue;
+            }
+            List<Consumer<GroupId>> told =
+                    isFromLeader(messages)
+                            ? joiners
+                            : isFromCandidate(messages) ? voters : List.of();
+            if (!told.isEmpty() && isPersistent(group)) {
                 env.tasks()
-                        .start(
-                                "join-" + group,
-                                () -> joiners.forEach(joiner -> joiner.accept(group)));
+                        .start("join-" + group, () -> told.forEach(joiner -> joiner.accept(group)));
             }
         }
+    }
+
+    private static boolean isFromCandidate(GroupMessages messages) {
+        return messages.messages().stream().anyMatch(Message.VoteRequest.class::isInstance);
     }
 
     private static boolean isFromLeader(GroupMessages messages) {
@@ -65,11 +81,16 @@ public final class UnknownGroups {
         long now = env.clock().nanos();
         lock.lock();
         try {
-            long first = firstHeardNanos.computeIfAbsent(group, _ -> now);
+            while (!heard.isEmpty()
+                    && now - heard.firstEntry().getValue().lastNanos() > patienceNanos) {
+                heard.pollFirstEntry();
+            }
+            Heard before = heard.remove(group);
+            long first = before == null ? now : before.firstNanos();
             if (now - first < patienceNanos) {
+                heard.put(group, new Heard(first, now));
                 return false;
             }
-            firstHeardNanos.remove(group);
             return true;
         } finally {
             lock.unlock();

@@ -95,6 +95,12 @@ sealed interface RegionEntry {
         return out.toSlice();
     }
 
+    /// Without decoding it.
+    static boolean isSplit(ByteSlice bytes) {
+        int type = bytes.length() < 2 ? 0 : bytes.get(1);
+        return type == SPLIT || type == AUTOMATIC_SPLIT;
+    }
+
     static RegionEntry decode(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();

@@ -247,6 +247,11 @@ final class RegionMachine implements StateMachine {
     }
 
     @Override
+    public boolean makesGroups(ByteSlice data) {
+        return RegionEntry.isSplit(data);
+    }
+
+    @Override
     public @Nullable GroupId mergePartner() {
         RegionId wanted = partner;
         return wanted == null ? null : wanted.group();

@@ -33,6 +33,7 @@ public final class RegionRecords {
     private static final int SWEPT_PREFIX = 's';
     private static final int MERGE_PREFIX = 'g';
     private static final int TOMBSTONE_PREFIX = 't';
+    private static final ByteSlice STORE_BIRTH = ByteSlice.of('b');
 
     private RegionRecords() {}
 
@@ -85,6 +86,30 @@ public final class RegionRecords {
         ByteSlice start = in.getBytes();
         in.expectEnd();
         return start;
+    }
+
+    /// An id that was allocated when the store's data already existed; null if none is noted.
+    public static @Nullable RegionId storeBirth(StorageEngine engine) {
+        ByteSlice bytes = engine.get(Family.STATE, STORE_BIRTH);
+        if (bytes == null) {
+            return null;
+        }
+        ByteReader in = new ByteReader(bytes);
+        expectVersion(in);
+        RegionId id = new RegionId(in.getVarLong());
+        in.expectEnd();
+        return id;
+    }
+
+    public static void putStoreBirth(EngineBatch batch, @Nullable RegionId id) {
+        if (id == null) {
+            batch.delete(Family.STATE, STORE_BIRTH);
+            return;
+        }
+        ByteWriter out = new ByteWriter();
+        out.putByte(VERSION);
+        out.putVarLong(id.value());
+        batch.put(Family.STATE, STORE_BIRTH, out.toSlice());
     }
 
     static void putTombstone(EngineBatch batch, RegionDescriptor region) {

@@ -54,11 +54,6 @@ public final class RegionReplica {
     /// After that the next leader comes, whatever it may not know.
     private static final long HAND_OVER_NANOS = 1_000_000_000L;
 
-    /// A sweep is worth it when that part of a region was written anew, or so many records.
-    private static final int GARBAGE_SHARE = 10;
-
-    private static final long GARBAGE_ALWAYS_WORTH_IT = 50_000;
-
     private final ReplicaContext context;
     private final RegionMachine machine;
     private final Sweeper sweeper;
@@ -394,13 +389,9 @@ public final class RegionReplica {
 
     private RegionReply collected() {
         long unswept = machine.unswept();
-        long worthIt =
-                Math.max(
-                        context.garbageMin(),
-                        Math.min(sweeper.kept() / GARBAGE_SHARE, GARBAGE_ALWAYS_WORTH_IT));
         return new RegionReply.Collected(
                 null,
-                unswept >= worthIt ? unswept : 0,
+                sweeper.isWorthIt(unswept) ? unswept : 0,
                 machine.retention().collected(),
                 machine.descriptor().range().end());
     }

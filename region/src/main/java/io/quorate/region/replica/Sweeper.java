@@ -7,6 +7,7 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.GarbageScan;
+import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
@@ -18,6 +19,14 @@ final class Sweeper {
 
     /// It rests so many times as long as it works, for the sake of those who wait for answers.
     private static final int REST_SHARE = 4;
+
+    /// A sweep is worth it when that part of a region was written anew, or so many records.
+    private static final int GARBAGE_SHARE = 10;
+
+    private static final long GARBAGE_ALWAYS_WORTH_IT = 50_000;
+
+    /// From this size on a region is swept however few records it has.
+    private static final long LARGE_BYTES = 1 << 20;
 
     private static final int DELETE_BYTES = 64;
     private static final long INSTALL_WAIT_NANOS = 50_000_000L;
@@ -33,8 +42,17 @@ final class Sweeper {
         this.machine = machine;
     }
 
-    long kept() {
-        return kept;
+    /// Whether a sweep pays after so many records were written. A region of few large rows never reaches the minimum, nor
+    /// does one of a small region size: unswept, it would neither free its space nor merge.
+    boolean isWorthIt(long unswept) {
+        if (unswept >= context.garbageMin()) {
+            return unswept >= Math.min(kept / GARBAGE_SHARE, GARBAGE_ALWAYS_WORTH_IT);
+        }
+        KeyRange range = machine.descriptor().range();
+        return unswept > 0
+                && (!machine.mergeState().isManual()
+                        || RegionSize.estimate(context.engine(), range) >= LARGE_BYTES)
+                && machine.size().hasAtMost(range, unswept * GARBAGE_SHARE);
     }
 
     /// Whether there is something that an earlier sweep did not come to.

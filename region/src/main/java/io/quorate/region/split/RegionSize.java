@@ -73,6 +73,18 @@ public final class RegionSize {
                 : Math.max(known.bytes(), estimate(engine, range));
     }
 
+    /// Whether the range has at most so many write records.
+    public boolean hasAtMost(KeyRange range, long records) {
+        try (EngineSnapshot snapshot = engine.snapshot();
+                Cursor cursor = snapshot.cursor(Family.WRITE, lower(range), upper(range))) {
+            cursor.seekToFirst();
+            for (long seen = 0; seen < records && cursor.valid(); seen++) {
+                cursor.next();
+            }
+            return !cursor.valid();
+        }
+    }
+
     private long count(KeyRange range, long limit) {
         try (EngineSnapshot snapshot = engine.snapshot()) {
             long records = snapshot.countBytes(Family.WRITE, lower(range), upper(range), limit);

@@ -21,12 +21,13 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import picocli.CommandLine;
-import picocli.CommandLine.ExecutionException;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /// Completes a command line from the environment and from a YAML file, in that order of precedence. The option
 /// `--pg-port` is the variable `QUORATE_PG_PORT` and the key `pg-port`.
@@ -47,12 +48,27 @@ final class Configuration implements IParameterPreprocessor {
         @Nullable Path file;
     }
 
+    /// Reported in one line, without the usage text that follows a wrong flag.
+    private static final class Invalid extends ParameterException {
+        Invalid(CommandLine command, IllegalArgumentException cause) {
+            super(command, cause.getMessage(), cause);
+        }
+    }
+
     Configuration(Map<String, String> environment) {
         this.environment = environment;
     }
 
     /// Applies to the subcommands that have `--config`.
     void install(CommandLine root) {
+        IParameterExceptionHandler usual = root.getParameterExceptionHandler();
+        root.setParameterExceptionHandler((wrong, arguments) -> {
+            if (wrong instanceof Invalid) {
+                wrong.getCommandLine().getErr().println("quorate: " + wrong.getMessage());
+                return 1;
+            }
+            return usual.handleParseException(wrong, arguments);
+        });
         for (CommandLine command : root.getSubcommands().values()) {
             if (command.getCommandSpec().findOption(CONFIG) != null) {
                 command.getCommandSpec().preprocessor(this);
@@ -78,7 +94,7 @@ final class Configuration implements IParameterPreprocessor {
             }
             values.putAll(fromEnvironment(command));
         } catch (IllegalArgumentException wrong) {
-            throw new ExecutionException(command.commandLine(), wrong.getMessage(), wrong);
+            throw new Invalid(command.commandLine(), wrong);
         }
         given.forEach(argument -> values.remove(argument.split("=", 2)[0]));
         values.forEach((name, value) -> arguments.push(name + "=" + value));

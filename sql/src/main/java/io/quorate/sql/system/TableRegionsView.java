@@ -76,7 +76,7 @@ public final class TableRegionsView {
             for (TableDescriptor table : schema.tables()) {
                 TableName name =
                         new TableName(schema.database().name(), table.schema(), table.name());
-                Keys.ofTable(table).forEach(range -> add(name, range, regions));
+                table.indexes().forEach(index -> add(name, Keys.ofIndex(table, index), regions));
             }
         }
         // Keys are values of rows.

@@ -46,7 +46,7 @@ final class TestCluster implements AutoCloseable {
                         },
                         HeapBudget.ofThisProcess().connectionsMax(),
                         new StorageConfig(
-                                new SplitConfig(regionBytes, 0, 100_000_000L),
+                                new SplitConfig(regionBytes, 0, 100_000_000L, 1_000_000_000L),
                                 StorageConfig.STANDARD.memoryBytes()));
         ports = cluster.listen(HOST, 0, true);
     }

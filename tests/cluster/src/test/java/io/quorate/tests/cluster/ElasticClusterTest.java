@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Real processes join and leave, as docs/cluster.md describes.
 final class ElasticClusterTest {
+    /// Written by `quorate start`, whose cluster is named `local`.
     private static final Path RELEASED_DATA =
             Path.of("../clients/src/test/resources/upgrade/0ce4d19f/data.zip");
 
@@ -126,6 +127,8 @@ final class ElasticClusterTest {
                         Integer.toString(node),
                         "--peers",
                         peers,
+                        "--cluster",
+                        "local",
                         "--region-size",
                         "8kB",
                         "--region-merge-after",
@@ -138,6 +141,8 @@ final class ElasticClusterTest {
                     4,
                     "--join",
                     cluster.address(1),
+                    "--cluster",
+                    "local",
                     "--region-size",
                     "8kB",
                     "--region-merge-after",
@@ -147,7 +152,7 @@ final class ElasticClusterTest {
             decommission(cluster, 1, 2);
             for (int node = 2; node <= 4; node++) {
                 cluster.stop(node);
-                cluster.start(node, "--region-merge-after", "2s");
+                cluster.start(node, "--cluster", "local", "--region-merge-after", "2s");
                 cluster.awaitServing(node, node);
             }
 
