@@ -6,6 +6,8 @@ import io.quorate.common.env.NodeId;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +43,19 @@ class LockFaultsTest {
         assertThat(database.metric(second, REQUESTS)).isEqualTo(before);
         assertThat(other.ask("SET lock_timeout = 10; SELECT * FROM u")).isEqualTo("ERROR 55P03");
         assertThat(database.metric(second, REQUESTS)).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aContendedLockIsHandedOnWithoutWaitingForARenewal() {
+        List<Session> sessions = IntStream.range(0, 9).mapToObj(database::connect).toList();
+        String turns = "SELECT pg_advisory_lock(1); SELECT pg_advisory_unlock(1); ".repeat(20);
+        long start = database.world.nowNanos();
+        sessions.forEach(session -> session.send(turns + "SELECT 1"));
+        assertThat(sessions).map(Session::answer).containsOnly("1");
+        Duration taken = Duration.ofNanos(database.world.nowNanos() - start);
+        assertThat(taken)
+                .as("180 turns, against one renewal period")
+                .isLessThan(Duration.ofMillis(500));
     }
 
     @Test
