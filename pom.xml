@@ -68,8 +68,12 @@
     <tidy.fix>false</tidy.fix>
     <!-- true runs the longer forms of tests that have one; -Pfull sets it. -->
     <quorate.full>false</quorate.full>
+    <!-- Test JVMs live for a minute or two. Without the JIT's top tier they need far less CPU, so modules whose
+         tests start no node processes and no parallel seeds run two at a time. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.forks>1</test.forks>
     <!-- What every test JVM gets: the simulator's one reflection, and native code without a warning. -->
-    <test.jvm>-Xmx2g -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
+    <test.jvm>${test.jit} -Xmx2g -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -149,6 +153,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
+            <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables><quorate.full>${quorate.full}</quorate.full></systemPropertyVariables>
           </configuration>
@@ -270,7 +275,7 @@
     </profile>
     <profile>
       <id>full</id>
-      <properties><quorate.full>true</quorate.full></properties>
+      <properties><quorate.full>true</quorate.full><test.jit>-XX:TieredStopAtLevel=4</test.jit></properties>
     </profile>
   </profiles>
 </project>

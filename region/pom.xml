@@ -11,6 +11,8 @@
   <artifactId>quorate-region</artifactId>
   <description>Key ranges: MVCC service, routing, split.</description>
 
+  <properties><test.forks>2</test.forks></properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId></dependency>

@@ -11,6 +11,8 @@
   <artifactId>quorate-sql</artifactId>
   <description>Lexer, parser, binder, planner, executor, catalog.</description>
 
+  <properties><test.forks>2</test.forks></properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId></dependency>

@@ -12,6 +12,7 @@
   <description>Real clients against a running server.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <flyway.version>13.13.0</flyway.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
     <jooq.version>3.21.10</jooq.version>

@@ -1,16 +1,7 @@
 package io.quorate.tests.clients;
 
-import io.quorate.common.memory.HeapBudget;
-import io.quorate.region.SplitConfig;
-import io.quorate.server.node.LocalCluster;
-import io.quorate.server.node.NodeFaults;
-import io.quorate.server.node.StorageConfig;
+import io.quorate.embedded.QuorateCluster;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -18,37 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Three nodes and the ways to reach them.
 final class TestCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
 
-    private final Path data;
-    private final LocalCluster cluster;
+    private final QuorateCluster cluster;
     private final List<Integer> ports;
 
     /// `-Dquorate.regionBytes=2000` runs a suite on tiny regions.
     TestCluster() throws IOException {
-        this(Long.getLong("quorate.regionBytes", SplitConfig.STANDARD.regionBytesMax()));
+        this(Long.getLong("quorate.regionBytes", QuorateCluster.Options.DEFAULT.regionBytes()));
     }
 
     TestCluster(long regionBytes) throws IOException {
-        data = Files.createTempDirectory("quorate-clients");
-        cluster =
-                LocalCluster.start(
-                        3,
-                        data,
-                        1,
-                        NodeFaults.NONE,
-                        (node, reason, cause) -> {
-                            throw new AssertionError(node + " halts: " + reason, cause);
-                        },
-                        HeapBudget.ofThisProcess().connectionsMax(),
-                        new StorageConfig(
-                                new SplitConfig(regionBytes, 0, 100_000_000L, 1_000_000_000L),
-                                StorageConfig.STANDARD.memoryBytes()));
-        ports = cluster.listen(HOST, 0, true);
+        cluster = QuorateCluster.start(QuorateCluster.Options.DEFAULT.withRegionBytes(regionBytes));
+        ports = List.of(cluster.port(1), cluster.port(2), cluster.port(3));
     }
 
     List<Integer> ports() {
@@ -89,22 +65,5 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         cluster.close();
-        Files.walkFileTree(
-                data,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.delete(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(
-                            Path directory, @Nullable IOException failed) throws IOException {
-                        Files.delete(directory);
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
     }
 }

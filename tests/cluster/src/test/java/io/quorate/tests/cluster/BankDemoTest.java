@@ -6,11 +6,12 @@ import io.quorate.server.cli.QuorateCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// `quorate demo bank` by its exit status.
 final class BankDemoTest {
@@ -52,8 +53,14 @@ final class BankDemoTest {
         assertThat(output.toString()).contains(" pauses", " partitions");
     }
 
+    static List<String> brokenRules() {
+        return FULL
+                ? List.of("read-latest", "no-lock-check", "lost-secondary")
+                : List.of("read-latest");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"read-latest", "no-lock-check", "lost-secondary"})
+    @MethodSource("brokenRules")
     void brokenRuleIsNoticed(String fault) {
         assertThat(bank("--seconds", "10", "--break", fault)).isEqualTo(BOOKS_DO_NOT_BALANCE);
         assertThat(output.toString()).contains("THE BOOKS DO NOT BALANCE.");

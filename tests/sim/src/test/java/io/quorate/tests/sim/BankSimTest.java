@@ -22,7 +22,7 @@ class BankSimTest {
     void moneyIsNeitherMadeNorLostUnderFaults() {
         LongAdder swept = new LongAdder();
         LongAdder splits = new LongAdder();
-        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 50)
+        new SeedRunner("BankSimTest#moneyIsNeitherMadeNorLostUnderFaults", FULL ? 500 : 30)
                 .run(seed -> {
                     BankRun.Outcome outcome = BankRun.run(seed, Switches.NONE);
                     swept.add(outcome.swept());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The SQLite corpus over pgwire on a three-node cluster in this process, under its conditions for
 /// PostgreSQL.
@@ -68,8 +68,14 @@ class CorpusTest {
         cluster.close();
     }
 
+    static List<String> wholeFiles() {
+        return Boolean.getBoolean("quorate.full")
+                ? List.of("select1.test", "select2.test", "select3.test")
+                : List.of("select1.test", "select2.test");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"select1.test", "select2.test", "select3.test"})
+    @MethodSource("wholeFiles")
     void wholeFilesPass(String file) throws IOException, SQLException {
         try (Connection connection = connect()) {
             SltReport report = Corpus.run(connection, file);
