@@ -28,6 +28,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DefinitionUpgrade;
+import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.online.JobSession;
@@ -102,6 +103,7 @@ final class SchemaStatements implements JobSession {
     /// the session's role.
     private String authorized(Statement statement, Supplier<String> work) {
         Schema before = changes().known();
+        CrossDatabaseNames.refuseIn(statement, before);
         session.authorize(statement, before, searchPath());
         // The statement's expressions could change the role.
         long creator = principal().oid();

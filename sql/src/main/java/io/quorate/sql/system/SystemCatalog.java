@@ -63,9 +63,17 @@ public final class SystemCatalog {
 
         List<Shape> shapes = new ArrayList<>(Shape.read(Schema.PG_CATALOG));
         shapes.addAll(Shape.read(Oids.INFORMATION_SCHEMA));
-        more.forEach(view ->
-                shapes.add(
-                        new Shape(view.schema(), view.name(), view.oid(), false, view.columns())));
+        // Listed, the views of quorate_internal would be a user's for pg_dump and other tools.
+        more.stream()
+                .filter(view -> !view.schema().equals(Oids.INTERNAL_SCHEMA))
+                .forEach(view ->
+                        shapes.add(
+                                new Shape(
+                                        view.schema(),
+                                        view.name(),
+                                        view.oid(),
+                                        false,
+                                        view.columns())));
         Contents contents =
                 new Contents(context ->
                         definitions(

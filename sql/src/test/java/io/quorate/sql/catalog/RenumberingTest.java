@@ -28,7 +28,8 @@ class RenumberingTest {
                     "owner",
                     "grantee",
                     "grantor",
-                    "role");
+                    "role",
+                    "database");
 
     @Test
     void everyLongOfADescriptorIsClassified() {

@@ -82,7 +82,7 @@ class GraveyardTest {
                                         true,
                                         false,
                                         0));
-        for (String prefix : List.of("ma", "mb")) {
+        for (String prefix : List.of("ma", "mb", "mq")) {
             try (Transaction.RowCursor rows =
                     reader.scan(KeyRange.prefix(ByteSlice.utf8(prefix)), false, 0)) {
                 assertThat(rows.next()).as("descriptors and counters under %s", prefix).isNull();

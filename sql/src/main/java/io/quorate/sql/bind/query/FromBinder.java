@@ -274,6 +274,7 @@ public final class FromBinder {
         if (source != null) {
             return Sources.relation(source, binding.context().schema());
         }
+        binding.context().schema().refuseOtherDatabase(name.parts());
         List<String> qualifier = name.qualifier();
         String schema = qualifier.isEmpty() ? null : qualifier.getLast();
         Relation relation =

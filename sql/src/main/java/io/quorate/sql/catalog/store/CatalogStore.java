@@ -5,7 +5,6 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
@@ -88,13 +87,6 @@ public final class CatalogStore {
         var values = transaction.getAll(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
         return objects.catalog(version, systemViews);
-    }
-
-    /// Ranges that contain the rows of a database.
-    static List<KeyRange> rangesOf(long database) {
-        return database == DatabaseDescriptor.FIRST_OID
-                ? DESCRIPTORS
-                : List.of(KeyRange.prefix(CatalogRow.SCOPED.key(database)));
     }
 
     /// The keys that changed between two versions; null if not all of that is noted, as where the newer one

@@ -49,13 +49,10 @@ public final class CatalogWriter {
         boolean isInitial = DatabaseDescriptor.INITIAL.stream().anyMatch(each -> each.oid() == oid);
         write(CatalogRow.DATABASES.key(oid), isInitial ? DatabaseCodec.write(null) : null);
         List<ByteSlice> keys = new ArrayList<>();
-        for (KeyRange range : CatalogStore.rangesOf(oid)) {
+        for (KeyRange range : DatabaseRanges.of(oid)) {
             try (Transaction.RowCursor rows = reader.scan(range, false, 0)) {
                 for (KeyValue row = rows.next(); row != null; row = rows.next()) {
-                    if (!row.key().equals(CatalogStore.VERSION_KEY)
-                            && CatalogRow.scopeOf(row.key()) == oid) {
-                        keys.add(row.key());
-                    }
+                    keys.add(row.key());
                 }
             }
         }

@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,7 +73,10 @@ public final class SchemaTransaction {
     private final Map<Long, Long> blocks = new TreeMap<>();
 
     private final Set<Long> created = new TreeSet<>();
-    private final Set<Long> droppedSequences = new TreeSet<>();
+
+    /// The counters of the sequences that it dropped or changed.
+    private final Set<Long> oldCounters = new TreeSet<>();
+
     private final List<Pieces> loads = new ArrayList<>();
 
     /// Numbers under which this transaction put what was a table before.
@@ -503,11 +507,15 @@ public final class SchemaTransaction {
     }
 
     public void put(SequenceDescriptor sequence) {
+        SequenceDescriptor before = known().sequence(sequence.oid());
+        if (before != null && before.counter() != sequence.counter()) {
+            oldCounters.add(before.counter());
+        }
         change(sequence.schema(), out -> out.put(sequence), objects -> objects.with(sequence));
     }
 
     public void remove(SequenceDescriptor sequence) {
-        droppedSequences.add(sequence.oid());
+        oldCounters.add(sequence.counter());
         change(
                 sequence.schema(),
                 out -> out.remove(sequence),
@@ -550,7 +558,11 @@ public final class SchemaTransaction {
         long oid = database.oid();
         comment(new CommentTarget(CommentTarget.DATABASE, oid, 0), null);
         changeIn(Catalog.SHARED, out -> out.removeRights(oid), all -> all.withoutRights(oid));
-        droppedSequences.addAll(catalog().objects(oid).sequences().keySet());
+        catalog()
+                .objects(oid)
+                .sequences()
+                .values()
+                .forEach(each -> oldCounters.add(each.counter()));
         Transaction reader = manager.begin(true);
         try {
             overlay.changeDatabases(
@@ -652,15 +664,20 @@ public final class SchemaTransaction {
 
     /// Not part of the transaction, which would conflict with every write of a sequence's owner.
     private void deleteCounters(Catalog committed) {
+        if (oldCounters.isEmpty()) {
+            return;
+        }
+        // A rollback to a savepoint, or a statement that ran again, may have kept some.
+        Stream.concat(
+                        committed.databases().stream()
+                                .map(database -> committed.objects(database.oid())),
+                        Stream.of(temporary.mark().objects()))
+                .flatMap(objects -> objects.sequences().values().stream())
+                .forEach(sequence -> oldCounters.remove(sequence.counter()));
         try {
-            for (long oid : droppedSequences) {
-                // A rollback to a savepoint may have brought it back.
-                if (temporary.over(committed).sequence(oid) == null) {
-                    manager.counters().delete(oid);
-                }
-            }
+            oldCounters.forEach(manager.counters()::delete);
         } catch (QuorateException unreachable) {
-            log.info("counters of dropped sequences remain oids={}", droppedSequences, unreachable);
+            log.info("counters of dropped sequences remain ids={}", oldCounters, unreachable);
         }
     }
 

@@ -33,7 +33,7 @@ public final class Oids {
     public static final long PG_CATALOG = 11;
 
     public static final String INFORMATION_SCHEMA = "information_schema";
-    private static final String INTERNAL_SCHEMA = "quorate_internal";
+    public static final String INTERNAL_SCHEMA = "quorate_internal";
 
     private static final Map<String, Long> SCHEMAS =
             Map.of(

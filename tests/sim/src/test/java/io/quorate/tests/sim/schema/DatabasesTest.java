@@ -86,6 +86,17 @@ class DatabasesTest {
     }
 
     @Test
+    void aNewColumnOfARowTypeFollowsAConcurrentChangeOfItsTable() {
+        Scenario.Connection other = cluster.connect(2, "postgres");
+        admin.run("CREATE TABLE pair (x int, y int); BEGIN; CREATE TABLE holder (p pair)");
+        Promise<String> change = other.startBlocked("ALTER TABLE pair ADD z int");
+        admin.run("COMMIT");
+        assertThat(cluster.promptly(change)).isEmpty();
+        assertThat(admin.query("INSERT INTO holder VALUES ('(1,2,3)') RETURNING (p).z"))
+                .isEqualTo("3");
+    }
+
+    @Test
     void aCopyGoesOnWithoutItsTemplate() {
         Scenario.Connection first = cluster.connect(2);
         first.run(

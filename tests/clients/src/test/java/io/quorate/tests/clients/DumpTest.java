@@ -1,0 +1,213 @@
+package io.quorate.tests.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.sql.compare.PostgresServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// PostgreSQL's own programs move a database with every kind of object between Quorate and PostgreSQL.
+/// Each copy must look as the original does on PostgreSQL. By default each direction runs in one format;
+/// `-Pfull` runs all of them.
+@ExtendWith(ClusterExtension.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(600)
+class DumpTest {
+    private static final String OBJECTS = "src/test/resources/dump/objects.sql";
+    private static final String DESCRIBE = "src/test/resources/dump/describe.sql";
+    private static final String SOURCE = "dump_source";
+
+    private PostgresServer server;
+    private Server postgres;
+    private Server quorate;
+    private Server otherNode;
+    private String original;
+
+    private enum Format {
+        PLAIN,
+        CUSTOM,
+        PARALLEL
+    }
+
+    private record Server(String name, String host, int port) {
+        /// What the program prints; it must succeed.
+        String run(String program, String... arguments) throws IOException, InterruptedException {
+            List<String> command =
+                    new ArrayList<>(
+                            List.of(
+                                    PostgresServer.program(program).toString(),
+                                    "--host=" + host,
+                                    "--port=" + port,
+                                    "--username=quorate"));
+            command.addAll(List.of(arguments));
+            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            builder.environment()
+                    .putAll(
+                            Map.of(
+                                    "PGCLIENTENCODING",
+                                    "UTF8",
+                                    "PGTZ",
+                                    "UTC",
+                                    "PGOPTIONS",
+                                    "-c client_min_messages=warning"));
+            Process process = builder.start();
+            String output =
+                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.waitFor()).as("%s on %s:%n%s", program, name, output).isZero();
+            return output;
+        }
+
+        /// Without the constraints of partitions, which say the same as PostgreSQL's in other words.
+        String describe(String database) throws IOException, InterruptedException {
+            return psql(database, "-f", DESCRIBE).replaceAll("Partition constraint: .*", "");
+        }
+
+        String psql(String database, String... arguments) throws IOException, InterruptedException {
+            return run(
+                    "psql",
+                    Stream.concat(
+                                    Stream.of(
+                                            "-XqA",
+                                            "--set=ON_ERROR_STOP=1",
+                                            "--dbname=" + database),
+                                    Stream.of(arguments))
+                            .toArray(String[]::new));
+        }
+    }
+
+    @BeforeAll
+    void createSources(TestCluster cluster) throws IOException, InterruptedException {
+        server = PostgresServer.start().orElse(null);
+        assumeTrue(server != null, "PostgreSQL 15 is installed");
+        postgres = new Server("postgres", server.host(), 5432);
+        quorate = new Server("quorate", "127.0.0.1", cluster.ports().getFirst());
+        otherNode = new Server("quorate", "127.0.0.1", cluster.ports().getLast());
+        for (Server each : List.of(postgres, quorate)) {
+            each.psql("postgres", "-c", "CREATE ROLE dump_owner; CREATE ROLE dump_reader");
+            each.run("createdb", SOURCE);
+            each.psql(SOURCE, "-f", OBJECTS);
+        }
+        original = postgres.describe(SOURCE);
+        assertThat(original).contains("Partition of: sales.event_2024", "u30@example.com");
+    }
+
+    @AfterAll
+    void dropSources() throws IOException, InterruptedException {
+        if (server != null) {
+            server.close();
+            quorate.run("dropdb", "--if-exists", SOURCE);
+        }
+    }
+
+    @Test
+    void theSourcesAreEqual() throws IOException, InterruptedException {
+        assertThat(otherNode.describe(SOURCE)).isEqualTo(original);
+        assertThat(quorate.psql("postgres", "--list"))
+                .contains(SOURCE + "|quorate|UTF8|", "template1|");
+    }
+
+    @Test
+    void aTemplateIsCopiedWhole() throws IOException, InterruptedException {
+        quorate.run("createdb", "--template=" + SOURCE, "dump_first");
+        quorate.run("createdb", "--template=dump_first", "dump_second");
+        quorate.run("dropdb", "dump_first");
+        expectOriginal(otherNode, "dump_second");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aRestoredDumpIsEqual(@TempDir Path folder) {
+        List<List<Server>> directions =
+                List.of(
+                        List.of(postgres, otherNode),
+                        List.of(quorate, postgres),
+                        List.of(quorate, otherNode));
+        List<DynamicTest> tests = new ArrayList<>();
+        for (List<Server> direction : directions) {
+            for (Format format : Format.values()) {
+                if (Boolean.getBoolean("quorate.full")
+                        || format.ordinal() == directions.indexOf(direction)) {
+                    Server from = direction.getFirst();
+                    Server to = direction.getLast();
+                    String name =
+                            from.name()
+                                    + "_to_"
+                                    + to.name()
+                                    + "_"
+                                    + format.name().toLowerCase(Locale.ROOT);
+                    tests.add(
+                            DynamicTest.dynamicTest(
+                                    name,
+                                    () ->
+                                            move(
+                                                    from,
+                                                    to,
+                                                    format,
+                                                    name,
+                                                    folder.resolve(name).toString())));
+                }
+            }
+        }
+        return tests.stream();
+    }
+
+    private void move(Server from, Server to, Format format, String database, String file)
+            throws IOException, InterruptedException {
+        to.run("createdb", database);
+        String said =
+                switch (format) {
+                    case PLAIN -> {
+                        String warnings = from.run("pg_dump", "--file=" + file, SOURCE);
+                        to.psql(database, "-f", file);
+                        yield warnings;
+                    }
+                    case CUSTOM ->
+                            from.run("pg_dump", "-Fc", "--file=" + file, SOURCE)
+                                    + to.run(
+                                            "pg_restore",
+                                            "--single-transaction",
+                                            "--dbname=" + database,
+                                            file);
+                    case PARALLEL ->
+                            from.run("pg_dump", "-Fd", "--jobs=3", "--file=" + file, SOURCE)
+                                    + to.run(
+                                            "pg_restore", "--jobs=3", "--dbname=" + database, file);
+                };
+        assertThat(said).doesNotContain("warning", "WARNING");
+        expectOriginal(to, database);
+    }
+
+    /// The copy also takes a row through its defaults, sequences, constraints and indexes; then it is dropped.
+    private void expectOriginal(Server copy, String database)
+            throws IOException, InterruptedException {
+        assertThat(copy.describe(database)).isEqualTo(original);
+        assertThat(
+                        copy.psql(
+                                database,
+                                "-t",
+                                "-c",
+                                "INSERT INTO customer (email) VALUES ('new') RETURNING id, feeling",
+                                "-c",
+                                "INSERT INTO event (day, customer, weight) VALUES ('2024-03-01', 130, 99) RETURNING id, heavy"))
+                .isEqualTo("130|ok\n91|t\n");
+        if (!copy.equals(postgres)) {
+            copy.psql(database, "-c", "ADMIN CHECK TABLE customer, event, totals");
+        }
+        copy.run("dropdb", database);
+    }
+}
