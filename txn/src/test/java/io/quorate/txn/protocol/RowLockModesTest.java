@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Row locks in four modes, between two coordinators.
 class RowLockModesTest {
     /// PostgreSQL's table: rows and columns in the order of [RowLock].
-    private static final List<String> CONFLICTS = List.of("...X", "..XX", ".XXX", "XXXX");
+    private static final List<String> CONFLICTS = List.of("...#", "..##", ".###", "####");
 
     private final ProtocolWorld world = new ProtocolWorld(1);
     private final Gateway one = world.gateway();
@@ -178,7 +178,7 @@ class RowLockModesTest {
         return Arrays.stream(RowLock.values())
                 .map(first ->
                         Arrays.stream(RowLock.values())
-                                .map(second -> conflicts.apply(first, second) ? "X" : ".")
+                                .map(second -> conflicts.apply(first, second) ? "#" : ".")
                                 .collect(Collectors.joining()))
                 .toList();
     }

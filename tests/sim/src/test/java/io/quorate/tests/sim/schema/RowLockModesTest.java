@@ -31,24 +31,24 @@ class RowLockModesTest {
     @Test
     void eachStatementTakesItsMode() {
         Map<String, String> blocked = new LinkedHashMap<>();
-        blocked.put("INSERT INTO player (team) VALUES (1)", "...X");
-        blocked.put("SELECT * FROM team FOR KEY SHARE", "...X");
-        blocked.put("SELECT * FROM team FOR SHARE", "..XX");
-        blocked.put("SELECT * FROM team FOR NO KEY UPDATE", ".XXX");
-        blocked.put("UPDATE team SET id = id, code = code, name = 'x'", ".XXX");
+        blocked.put("INSERT INTO player (team) VALUES (1)", "...#");
+        blocked.put("SELECT * FROM team FOR KEY SHARE", "...#");
+        blocked.put("SELECT * FROM team FOR SHARE", "..##");
+        blocked.put("SELECT * FROM team FOR NO KEY UPDATE", ".###");
+        blocked.put("UPDATE team SET id = id, code = code, name = 'x'", ".###");
         blocked.put(
-                "INSERT INTO team VALUES (1) ON CONFLICT (id) DO UPDATE SET name = 'x'", ".XXX");
-        blocked.put("UPDATE team SET code = 'x' WHERE id = 1", "XXXX");
-        blocked.put("UPDATE team SET id = 3 WHERE id = 1", "XXXX");
+                "INSERT INTO team VALUES (1) ON CONFLICT (id) DO UPDATE SET name = 'x'", ".###");
+        blocked.put("UPDATE team SET code = 'x' WHERE id = 1", "####");
+        blocked.put("UPDATE team SET id = 3 WHERE id = 1", "####");
         blocked.put(
                 "MERGE INTO team USING (SELECT 1 AS n) s ON id = n WHEN MATCHED THEN DELETE",
-                "XXXX");
-        blocked.put("DELETE FROM team", "XXXX");
-        blocked.put("SELECT * FROM team FOR UPDATE", "XXXX");
+                "####");
+        blocked.put("DELETE FROM team", "####");
+        blocked.put("SELECT * FROM team FOR UPDATE", "####");
         blocked.put("SAVEPOINT s; DELETE FROM team; ROLLBACK TO s", "....");
         blocked.put(
                 "SELECT * FROM team FOR SHARE; SAVEPOINT s; DELETE FROM team; ROLLBACK TO s",
-                "..XX");
+                "..##");
         blocked.forEach((statement, expected) -> {
             a.run("BEGIN; " + statement);
             assertThat(
@@ -59,7 +59,7 @@ class RowLockModesTest {
                                                             + mode
                                                             + " NOWAIT"))
                                     .map(answer ->
-                                            answer.replace("ERROR 55P03", "X").replace("1", "."))
+                                            answer.replace("ERROR 55P03", "#").replace("1", "."))
                                     .collect(Collectors.joining()))
                     .as(statement)
                     .isEqualTo(expected);
