@@ -336,17 +336,17 @@ public final class Schema {
         return derived.values();
     }
 
-    /// The role of that name; null for the superuser and where there is none.
+    /// The stored role of that name; a built-in one may have no record.
     public @Nullable RoleDescriptor role(String name) {
         return rolesByName.get(name);
     }
 
-    /// Without the superuser, in order of oid.
+    /// The stored ones, in order of oid.
     public Collection<RoleDescriptor> roles() {
         return objects.roles().values();
     }
 
-    /// Null where an object is the superuser's and nothing was granted.
+    /// Null where an object has the owner and the privileges that are implied.
     public @Nullable RightsDescriptor rights(long object) {
         return objects.rights().get(object);
     }

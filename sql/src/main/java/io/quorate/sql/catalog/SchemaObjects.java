@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /// What users have made, by oid. Immutable.
 ///
 /// @param namespaces without `public`, which is always there
-/// @param roles without the superuser, who is always there
+/// @param roles the stored ones
 /// @param rights by the oid of the object that they are about
 public record SchemaObjects(
         Map<Long, NamespaceDescriptor> namespaces,

@@ -2,13 +2,14 @@ package io.quorate.sql.script;
 
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
+import java.lang.management.ManagementFactory;
 import java.util.Map;
 
 /// Prints what privilege checks add to a cached point read: the superuser, who needs none, against a role that has column
 /// privileges through a group. Rows are in memory and there is no network, so the share is an upper bound.
 public final class PrivilegeCheckCost {
-    private static final int ROUNDS = 20;
-    private static final int READS = 50_000;
+    private static final int ROUNDS = 300;
+    private static final int READS = 5_000;
 
     private PrivilegeCheckCost() {}
 
@@ -28,17 +29,18 @@ public final class PrivilegeCheckCost {
                     checked = Math.min(checked, nanosPerRead(app));
                 }
                 System.out.printf(
-                        "superuser %.0f ns, role %.0f ns a read: %+.1f %%%n",
+                        "superuser %.0f ns, role %.0f ns of CPU a read: %+.1f %%%n",
                         unchecked, checked, 100 * (checked / unchecked - 1));
             }
         }
     }
 
     private static double nanosPerRead(Session session) {
-        long began = System.nanoTime();
+        long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         for (int i = 0; i < READS; i++) {
             Statements.run(session, "SELECT a FROM t WHERE id = 1");
         }
-        return (double) (System.nanoTime() - began) / READS;
+        return (double) (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - began)
+                / READS;
     }
 }
