@@ -120,10 +120,12 @@ public final class SchemaTransaction {
         return temporary.over(catalog());
     }
 
+    /// The same as [#known].
     public Schema open() {
         return known();
     }
 
+    /// The same as [#catalog].
     public Catalog openCatalog() {
         return catalog();
     }

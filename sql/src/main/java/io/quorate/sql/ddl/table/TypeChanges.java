@@ -46,8 +46,6 @@ final class TypeChanges {
         Map<Integer, Expression> using = new LinkedHashMap<>();
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
-            // Again under the schema lock: a view may have been created meanwhile.
-            refuse(action, old, before, session);
             ColumnDescriptor changed = retyped(old, action, before, session);
             columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
             if (action.using() != null) {
