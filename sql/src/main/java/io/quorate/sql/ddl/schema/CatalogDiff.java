@@ -194,7 +194,7 @@ final class CatalogDiff {
     }
 
     private Traits role(long oid, RoleDescriptor role) {
-        Traits traits = new Traits("");
+        Traits traits = new Traits(role.name());
         traits.oids().add(oid);
         traits.names().add("role name " + role.name());
         role.settings().keySet().forEach(database -> depend(traits, database));
@@ -230,7 +230,7 @@ final class CatalogDiff {
     }
 
     private Traits namespace(long oid, NamespaceDescriptor namespace) {
-        Traits traits = new Traits("");
+        Traits traits = new Traits(namespace.name());
         traits.oids().add(oid);
         traits.names().add(schemaName(namespace.name()));
         return traits;
