@@ -191,8 +191,11 @@ public final class RaftStore implements Closeable {
     ///     the node left the group, nothing then means that nothing happened yet
     public RaftGroup openOrJoin(
             GroupId group, List<NodeId> firstVoters, StateMachine stateMachine) {
+        // A crash while the node left may have come between the end of its state and that of its
+        // log.
         boolean isHere =
-                stateMachine.appliedIndex() > 0 || (!firstVoters.isEmpty() && !hasLeft(group));
+                stateMachine.appliedIndex() > 0
+                        || (!firstVoters.isEmpty() && !hasLeft(group) && !log.needsState(group));
         return isHere ? open(group, firstVoters, stateMachine) : join(group, stateMachine);
     }
 

@@ -195,6 +195,12 @@ public final class RaftLog implements Closeable {
         return !quarantine.isEmpty();
     }
 
+    /// Whether the log of a group that is not open begins after a state that no snapshot is about to restore.
+    public boolean needsState(GroupId group) {
+        GroupLog found = recovered.get(group);
+        return found != null && found.firstIndex() > 1 && found.installingIndex() == 0;
+    }
+
     /// Whether a group that is not open has or had entries here.
     public boolean hasTraceOf(GroupId group) {
         GroupLog found = recovered.get(group);
