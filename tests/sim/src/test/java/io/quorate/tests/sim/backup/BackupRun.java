@@ -248,7 +248,7 @@ SELECT count(*) FROM account WHERE balance = (SELECT count(*) FROM ledger WHERE 
                                 "SELECT nextval('ledger_number_seq') > (SELECT coalesce(max(number), 0) FROM ledger)"))
                 .containsExactly("true");
         query.apply("SELECT tablename FROM pg_tables WHERE schemaname = 'public'")
-                .forEach(table -> query.apply("ADMIN CHECK TABLE " + table));
+                .forEach(table -> assertThat(query.apply("ADMIN CHECK TABLE " + table)).isEmpty());
         if (mark != null) {
             assertThat(dump(target)).isEqualTo(mark.dump());
             Set<String> transfers = Set.copyOf(query.apply("SELECT name FROM ledger"));

@@ -86,6 +86,9 @@ class BackupSimTest {
                     source.sql(
                             0, "other", "CREATE TABLE heap (v INT); INSERT INTO heap VALUES (1)");
                     source.sql("CREATE TABLE gone AS SELECT 1");
+                    // Apart from its counter, whose reads would push its commits.
+                    source.sql(
+                            "INSERT INTO late VALUES (-200, NULL); ALTER TABLE late SPLIT AT (-100), (100)");
                     Tasks tasks = source.world.env().tasks();
                     Tasks.Task load =
                             tasks.start(
@@ -93,15 +96,17 @@ class BackupSimTest {
                                     () ->
                                             source.sql(
                                                     "BEGIN; CREATE TABLE t AS SELECT generate_series(1, 300) k, 1 v; SELECT pg_sleep(5); COMMIT"));
+
+                    source.sleep(Duration.ofSeconds(1));
+                    source.backup(directory, false, HOUR);
                     // It starts before the time to restore, and draws its value after it.
                     Tasks.Task insert =
                             tasks.start(
                                     "insert",
                                     () ->
                                             source.sql(
-                                                    "INSERT INTO late (v) SELECT 'old' FROM pg_sleep(4)"));
-                    source.sleep(Duration.ofSeconds(1));
-                    source.backup(directory, false, HOUR);
+                                                    "INSERT INTO late (v) SELECT 'old' FROM pg_sleep(0.03)"));
+                    source.sleep(Duration.ofMillis(20));
                     times.add(source.now());
                     load.join();
                     insert.join();
@@ -114,7 +119,7 @@ class BackupSimTest {
                     target.restore(directory, times.getFirst());
                     assertThat(
                                     target.sql(
-                                            "SELECT to_regclass('t') IS NULL, count(*) FROM gone; INSERT INTO late (v) VALUES ('new'); SELECT v FROM late"))
+                                            "SELECT to_regclass('t') IS NULL, count(*) FROM gone; INSERT INTO late (v) VALUES ('new'); SELECT v FROM late WHERE id > 0"))
                             .containsExactly("true 1", "new");
                 });
         with(
