@@ -102,9 +102,9 @@ final class RoleStatements {
             tokens.expect("option");
             admin = true;
         }
-        grantedBy();
+        Name grantor = grantedBy();
         return new RoleStatement.GrantRoles(
-                false, roleNames(privileges), grantees, admin, false, false, position);
+                false, roleNames(privileges), grantees, admin, false, false, grantor, position);
     }
 
     Statement revoke() {
@@ -117,7 +117,7 @@ final class RoleStatements {
         }
         tokens.expect("from");
         List<Name> grantees = roles();
-        grantedBy();
+        Name grantor = grantedBy();
         return new RoleStatement.GrantRoles(
                 true,
                 roleNames(privileges),
@@ -125,6 +125,7 @@ final class RoleStatements {
                 false,
                 adminOption,
                 grammar.objects.cascade(),
+                grantor,
                 position);
     }
 
@@ -157,7 +158,7 @@ final class RoleStatements {
         boolean revoke = tokens.next().is("drop");
         tokens.expect("user");
         return new RoleStatement.GrantRoles(
-                revoke, List.of(group), roles(), false, false, false, position);
+                revoke, List.of(group), roles(), false, false, false, null, position);
     }
 
     private List<Option> roleOptions() {
@@ -318,7 +319,7 @@ final class RoleStatements {
             tokens.expect("with", "grant");
             tokens.expect("option");
         }
-        grantedBy();
+        Name grantor = grantedBy();
         boolean cascade = revoke && grammar.objects.cascade();
         return new GrantRights(
                 revoke,
@@ -330,12 +331,11 @@ final class RoleStatements {
                 withGrantOption,
                 optionOnly,
                 cascade,
+                grantor,
                 position);
     }
 
-    private void grantedBy() {
-        if (tokens.accept("granted", "by")) {
-            grammar.names.role();
-        }
+    private @Nullable Name grantedBy() {
+        return tokens.accept("granted", "by") ? grammar.names.role() : null;
     }
 }

@@ -53,10 +53,12 @@ public final class Roles {
                 yield "DROP ROLE";
             }
             case RoleStatement.GrantRoles grant -> {
+                warnOfOtherGrantor(grant.grantor(), session);
                 Memberships.run(grant, session);
                 yield grant.revoke() ? "REVOKE ROLE" : "GRANT ROLE";
             }
             case RoleStatement.GrantRights grant -> {
+                warnOfOtherGrantor(grant.grantor(), session);
                 new Grants(grant, session).run();
                 yield grant.revoke() ? "REVOKE" : "GRANT";
             }
@@ -250,6 +252,15 @@ public final class Roles {
     private static void require(boolean isAllowed, String otherwise) {
         if (!isAllowed) {
             throw Principal.refusal(otherwise);
+        }
+    }
+
+    private static void warnOfOtherGrantor(@Nullable Name grantor, DdlSession session) {
+        Principal current = session.principal();
+        if (grantor != null
+                && RoleDirectory.resolve(grantor, current.schema(), current).oid()
+                        != current.oid()) {
+            session.warn("0A000", "GRANTED BY has no effect: the current role is the grantor");
         }
     }
 }

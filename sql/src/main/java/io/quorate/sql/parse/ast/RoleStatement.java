@@ -52,6 +52,7 @@ public sealed interface RoleStatement extends Statement {
             boolean withGrantOption,
             boolean optionOnly,
             boolean cascade,
+            @Nullable Name grantor,
             int position)
             implements RoleStatement {
         public GrantRights {
@@ -69,6 +70,7 @@ public sealed interface RoleStatement extends Statement {
             boolean withAdminOption,
             boolean optionOnly,
             boolean cascade,
+            @Nullable Name grantor,
             int position)
             implements RoleStatement {
         public GrantRoles {
