@@ -18,7 +18,7 @@ final class LoadHistory {
     static final int SECONDS_MAX = 300;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final long CALL_NANOS = 500_000_000L;
+    private static final long CALL_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final long startNanos;
@@ -44,7 +44,7 @@ final class LoadHistory {
         return startSecond + sampled.get();
     }
 
-    /// Asks the nodes at once. Those that do not answer within half a second are left out.
+    /// Asks the nodes at once. Those that do not answer within a second are left out.
     Map<NodeId, NodeLoad> of(List<NodeId> nodes, int count) {
         Map<NodeId, Promise<CallResult<NodeLoad>>> calls = new TreeMap<>();
         for (NodeId node : nodes) {

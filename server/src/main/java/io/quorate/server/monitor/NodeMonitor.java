@@ -94,13 +94,18 @@ public final class NodeMonitor implements AutoCloseable {
 
     private static Overview.Node describe(NodeStatus status, @Nullable NodeLoad load) {
         NodeRecord node = status.node();
-        boolean isLive = status.liveness() == NodeStatus.Liveness.LIVE;
+        // Heartbeats take seconds to notice what the unanswered call shows at once.
+        NodeStatus.Liveness liveness =
+                load == null && status.liveness() == NodeStatus.Liveness.LIVE
+                        ? NodeStatus.Liveness.UNREACHABLE
+                        : status.liveness();
+        boolean isLive = liveness == NodeStatus.Liveness.LIVE;
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
                 node.zone(),
                 node.state().label(),
-                status.liveness().name().toLowerCase(Locale.ROOT),
+                liveness.name().toLowerCase(Locale.ROOT),
                 isLive ? status.replicas() : null,
                 isLive ? status.leaders() : null,
                 isLive ? status.load() : null,

@@ -42,7 +42,8 @@ function render() {
   ]);
 }
 
-// Once a second while the tab is visible, and less often if the page is slow to load.
+// Once a second while the tab is visible, and less often if the page is slow to load. A cheap page is slow only
+// when it waits for a failed node, and then it matters most.
 async function refresh() {
   clearTimeout(timer);
   const own = ++round;
@@ -61,7 +62,7 @@ async function refresh() {
     problem = error.message;
   }
   render();
-  const pause = Math.min(3000, Math.max(1000, 10 * (performance.now() - began)));
+  const pause = pages()[pageName()].isCheap ? 1000 : Math.min(3000, Math.max(1000, 10 * (performance.now() - began)));
   if (!document.hidden && !shown.get('bank')?.isOver) timer = setTimeout(refresh, pause);
 }
 

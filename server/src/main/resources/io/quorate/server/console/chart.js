@@ -7,7 +7,7 @@ export const SECONDS_MAX = 300;
 // gap. Bands are {from, to} in the points' time.
 export function chart(points, series, format, {bands = [], topMin = 2} = {}) {
   const end = points.at(-1)?.time ?? 0;
-  const span = Math.min(SECONDS_MAX, Math.max(60, Math.ceil((end - (points[0]?.time ?? 0)) / 60) * 60));
+  const span = Math.min(SECONDS_MAX, Math.max(60, Math.ceil((end - (points[0]?.time ?? 0)) / 20) * 20));
   const shown = points.filter(point => point.time >= end - span);
   const top = roundUp(Math.max(topMin, ...shown.flatMap(point => series.map(({key}) => point[key] ?? 0))));
   const x = time => Math.max(0, 100 * (1 - (end - time) / span));

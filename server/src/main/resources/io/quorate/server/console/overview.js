@@ -55,4 +55,4 @@ function render({node, health, nodes}) {
   ];
 }
 
-export default {title: 'Overview', load, render};
+export default {title: 'Overview', load, render, isCheap: true};

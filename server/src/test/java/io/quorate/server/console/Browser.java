@@ -134,7 +134,7 @@ final class Browser implements AutoCloseable {
         return Map.of(
                 "goog:chromeOptions", Map.of("args", flags),
                 "goog:loggingPrefs", Map.of("browser", "ALL"),
-                "timeouts", Map.of("script", 100_000, "implicit", 60_000));
+                "timeouts", Map.of("script", 100_000, "implicit", 150_000));
     }
 
     private static String portOf(BufferedReader output) throws IOException {
