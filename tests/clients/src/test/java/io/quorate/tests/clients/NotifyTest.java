@@ -111,6 +111,23 @@ class NotifyTest {
         }
     }
 
+    @Test
+    void theyStayInTheirDatabaseAndFollowTheSchemaChangeThatSentThem() throws SQLException {
+        try (Connection listener = connect(0);
+                Connection sender = connect(1)) {
+            Rows.execute(sender, "CREATE DATABASE notify_elsewhere");
+            Rows.execute(listener, "LISTEN migrated");
+            String elsewhere = cluster.url().replace("/quorate", "/notify_elsewhere");
+            try (Connection stranger = cluster.connect(elsewhere, Map.of())) {
+                Rows.execute(stranger, "NOTIFY migrated, 'elsewhere'");
+            }
+            Rows.execute(sender, "CREATE TABLE migrated AS SELECT 7 AS n; NOTIFY migrated, 'done'");
+            assertThat(payloadsUntil(listener, "done")).containsExactly("done");
+            assertThat(Rows.query(listener, "TABLE migrated")).containsExactly("7");
+            Rows.execute(sender, "DROP DATABASE notify_elsewhere (FORCE)");
+        }
+    }
+
     private Connection connect(int node) throws SQLException {
         return cluster.connect(cluster.url(List.of(cluster.ports().get(node))), Map.of());
     }

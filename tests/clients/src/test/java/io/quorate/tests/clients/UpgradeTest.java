@@ -6,9 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.server.cli.QuorateCommand;
 import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -58,6 +61,68 @@ class UpgradeTest {
                 execute(third, "ADMIN CHECK TABLE " + table);
             }
         }
+    }
+
+    @Test
+    void releasedDataTakesOnlineChangesLocksAndPrivileges(@TempDir Path data) throws Exception {
+        unpack(data);
+        try (LocalCluster cluster = start(data);
+                Connection first = connect(cluster, 0);
+                Connection second = connect(cluster, 1)) {
+            execute(
+                    first,
+                    "ALTER TABLE customer SPLIT AT (2), (1000)",
+                    "CREATE INDEX CONCURRENTLY by_level ON customer (level)",
+                    "REINDEX INDEX CONCURRENTLY customer_order",
+                    "ALTER TABLE shop.orders ADD CONSTRAINT counted CHECK (quantity >= 0) NOT VALID",
+                    "ALTER TABLE shop.orders VALIDATE CONSTRAINT counted",
+                    "ALTER TABLE note ADD id serial PRIMARY KEY");
+
+            for (Connection each : List.of(first, second)) {
+                execute(
+                        each,
+                        "BEGIN ISOLATION LEVEL SERIALIZABLE",
+                        "SELECT sum(level) FROM customer",
+                        "SELECT FROM customer WHERE id = 1 FOR KEY SHARE");
+            }
+            execute(first, "UPDATE customer SET level = 4 WHERE id = 1");
+            execute(second, "UPDATE customer SET level = 5 WHERE id = 2");
+            execute(first, "COMMIT");
+            fails(second, "40001", "COMMIT");
+
+            execute(first, "CREATE ROLE visitor", "GRANT SELECT (name) ON customer TO visitor");
+            execute(second, "SET ROLE visitor");
+            assertThat(query(second, "SELECT count(name) FROM customer")).containsExactly("3");
+            fails(second, "42501", "SELECT email FROM customer");
+            execute(first, "ADMIN CHECK TABLE customer", "ADMIN CHECK TABLE note");
+        }
+    }
+
+    @Test
+    void releasedDataIsBackedUpAndRestored(
+            @TempDir Path data, @TempDir Path restored, @TempDir Path backups) throws Exception {
+        unpack(data);
+        try (LocalCluster cluster = start(data)) {
+            command("backup", backups, cluster);
+        }
+        try (LocalCluster cluster = start(restored)) {
+            command("restore", backups, cluster);
+            try (Connection connection = connect(cluster, 1)) {
+                assertThat(reads(connection))
+                        .containsExactlyElementsOf(
+                                Files.readAllLines(FIXTURE.resolve("reads.out"), UTF_8));
+                enforcesConstraints(connection);
+                writes(connection);
+            }
+        }
+    }
+
+    private static void command(String name, Path backups, LocalCluster cluster) {
+        StringWriter output = new StringWriter();
+        String url = "postgresql://127.0.0.1:" + cluster.nodes().getFirst().port();
+        int status =
+                QuorateCommand.run(new PrintWriter(output), name, backups.toString(), "--url", url);
+        assertThat(status).as("%s", output).isZero();
     }
 
     private static void enforcesConstraints(Connection connection) {
