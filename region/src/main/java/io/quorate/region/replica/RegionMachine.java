@@ -56,7 +56,7 @@ final class RegionMachine implements StateMachine {
     private final AtomicLong replacements = new AtomicLong();
     private volatile @Nullable Membership members;
 
-    /// Written before the descriptor: whoever sees the version of a freeze sees the freeze.
+    /// Written before the descriptor: a reader that sees the version of a freeze sees the freeze.
     private volatile MergeState mergeState;
 
     private volatile @Nullable RegionId partner;

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a bound statement needs, whoever runs it. Thread-safe.
+/// The privileges that a bound statement needs, independent of the role that runs it. Thread-safe.
 public final class RequiredPrivileges {
     /// For plans that the system makes for itself.
     public static final RequiredPrivileges NONE = new RequiredPrivileges(List.of(), List.of());

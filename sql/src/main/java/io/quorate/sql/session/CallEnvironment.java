@@ -384,7 +384,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
         };
     }
 
-    /// Whoever may write a table needs no privilege on the sequences of its identity columns.
+    /// A role that may write a table needs no privilege on the sequences of its identity columns.
     private boolean isIdentityOfChanged(SequenceDescriptor sequence) {
         for (TableDescriptor table : session.changedTables()) {
             if (sequence.isIdentityOf(table)) {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs the queued [ConstraintChecks] at the end of a statement: first the referential actions, in the order
 /// of the changes, then the lookups of referenced rows, then the search for duplicates.
 ///
-/// A row may refer to another only while it holds a KEY SHARE lock on the key it refers by. Whoever takes a key
-/// away locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
+/// A row may refer to another only while it holds a KEY SHARE lock on the key it refers by. A transaction that
+/// removes a key locks it for UPDATE, and then looks for rows that refer to it; the lock is refused as that of a
 /// newer row where a referring row was committed since the statement's snapshot, so that the statement
 /// runs again and sees it.
 public final class ConstraintChecker {

@@ -148,7 +148,7 @@ public final class InformationPrivileges {
         private final RowSet rows;
         private final boolean withPublic;
 
-        /// @param withPublic whether grants to PUBLIC count whoever made them
+        /// @param withPublic whether grants to PUBLIC count regardless of their grantor
         Listing(SystemContext context, RowSet rows, boolean withPublic) {
             schema = context.schema();
             reader = Principal.of(context);
