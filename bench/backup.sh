@@ -20,7 +20,7 @@ node_ticks() {
 measure() { # backup or restore, and further arguments
   local before TIMEFORMAT="$*: %1R s; CPU of the command %1U + %1S s"
   before=$(node_ticks)
-  time ./quorate "$@" "$work/backups" --url "postgresql://127.0.0.1:$q_port,127.0.0.1:$((q_port + 1)),127.0.0.1:$((q_port + 2))" | tail -n 2
+  time "$quorate" "$@" "$work/backups" --url "postgresql://127.0.0.1:$q_port,127.0.0.1:$((q_port + 1)),127.0.0.1:$((q_port + 2))" | tail -n 2
   echo "CPU of the nodes $((($(node_ticks) - before) / $(getconf CLK_TCK))) s"
 }
 
