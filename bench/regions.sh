@@ -8,7 +8,6 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-quorate=${QUORATE:-./quorate}
 seconds=${SECONDS_PER_RUN:-5}
 rounds=${ROUNDS:-5}
 many=${REGIONS:-10000}

@@ -4,6 +4,7 @@
 
 topology=${TOPOLOGY:-one} # one: three nodes in one process; three: a process each
 pgbin=${PGBIN:-/usr/lib/postgresql/15/bin}
+quorate=${QUORATE:-./quorate} # or the command of another build
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/quorate-bench.XXXXXX")
 chmod 755 "$work"
@@ -84,7 +85,7 @@ S
 
 start_node() { # number; of three processes
   local peers=1=127.0.0.1:$((q_port + 3)),2=127.0.0.1:$((q_port + 4)),3=127.0.0.1:$((q_port + 5))
-  ./quorate node --id "$1" --data "$work/q$1" --listen "127.0.0.1:$((q_port + 2 + $1))" \
+  "$quorate" node --id "$1" --data "$work/q$1" --listen "127.0.0.1:$((q_port + 2 + $1))" \
     --peers "$peers" --pg-port "$((q_port + $1 - 1))" >"$work/q$1.log" 2>&1 &
   disown # one that is killed is no news
   started+=($!)
@@ -93,9 +94,9 @@ start_node() { # number; of three processes
 start_quorate() {
   local n
   q_port=$(free_ports 6)
-  ./quorate --version >/dev/null # builds on first use
+  "$quorate" --version >/dev/null # builds on first use
   if [ "$topology" = one ]; then
-    ./quorate start --data "$work/q" --pg-port "$q_port" >"$work/q.log" 2>&1 &
+    "$quorate" start --data "$work/q" --pg-port "$q_port" >"$work/q.log" 2>&1 &
     started+=($!)
   else
     for n in 1 2 3; do start_node "$n"; done
