@@ -21,6 +21,15 @@ public interface EngineSnapshot extends AutoCloseable {
     /// nowhere until it is sought. Close it before the snapshot.
     Cursor cursor(StorageEngine.Family family, ByteSlice lower, @Nullable ByteSlice upper);
 
+    /// As [#cursor], but one that may [give up][Cursor#gaveUp] a move that passes more than `tombstonesMax` deleted keys.
+    default Cursor impatientCursor(
+            StorageEngine.Family family,
+            ByteSlice lower,
+            @Nullable ByteSlice upper,
+            int tombstonesMax) {
+        return cursor(family, lower, upper);
+    }
+
     /// The bytes of the keys and values between two bounds. Stops counting once it has `limit`.
     default long countBytes(
             StorageEngine.Family family, ByteSlice lower, @Nullable ByteSlice upper, long limit) {
@@ -39,6 +48,11 @@ public interface EngineSnapshot extends AutoCloseable {
     /// Stands on a key or nowhere. `key` and `value` may be asked only where it is valid.
     interface Cursor extends AutoCloseable {
         boolean valid();
+
+        /// Whether it stands nowhere because it is [impatient][EngineSnapshot#impatientCursor]. It can be sought again.
+        default boolean gaveUp() {
+            return false;
+        }
 
         /// To the first key at or after the given one.
         void seek(ByteSlice key);

@@ -32,6 +32,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     private final ColumnFamilyHandle family;
     private final ByteSlice lower;
     private final @Nullable ByteSlice upper;
+    private final int deletedMax;
     private final Consumer<RocksCursor> onClose;
     private final List<Slice> bounds = new ArrayList<>(2);
     private final ReadOptions options;
@@ -65,6 +66,7 @@ final class RocksCursor implements EngineSnapshot.Cursor {
         this.family = family;
         this.lower = lower;
         this.upper = upper;
+        this.deletedMax = deletedMax;
         this.onClose = onClose;
         options = new ReadOptions().setSnapshot(snapshot).setMaxSkippableInternalKeys(deletedMax);
         if (!lower.isEmpty()) {
@@ -76,9 +78,12 @@ final class RocksCursor implements EngineSnapshot.Cursor {
         iterator = engine.db().newIterator(family, options);
     }
 
-    /// Whether it has these bounds in that family.
-    boolean isOver(ColumnFamilyHandle other, ByteSlice from, @Nullable ByteSlice to) {
-        return family == other && lower.equals(from) && Objects.equals(upper, to);
+    /// Whether it has these bounds in that family, and that patience.
+    boolean isOver(ColumnFamilyHandle other, ByteSlice from, @Nullable ByteSlice to, int deleted) {
+        return family == other
+                && deletedMax == deleted
+                && lower.equals(from)
+                && Objects.equals(upper, to);
     }
 
     @Override
@@ -90,7 +95,8 @@ final class RocksCursor implements EngineSnapshot.Cursor {
     }
 
     /// Whether there were too many deleted keys on the way: it is not known then what is there.
-    boolean gaveUp() {
+    @Override
+    public boolean gaveUp() {
         return !valid() && place == Place.GAVE_UP;
     }
 

@@ -115,15 +115,21 @@ final class RocksSnapshot implements EngineSnapshot {
 
     @Override
     public Cursor cursor(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        return impatientCursor(family, lower, upper, 0);
+    }
+
+    @Override
+    public Cursor impatientCursor(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
         RocksCursor known = spare.getAndSet(null);
         if (known != null) {
-            if (known.isOver(engine.handle(family), lower, upper)) {
+            if (known.isOver(engine.handle(family), lower, upper, tombstonesMax)) {
                 return known;
             }
             known.free();
         }
         return new RocksCursor(
-                engine, engine.handle(family), snapshot, lower, upper, 0, this::keep);
+                engine, engine.handle(family), snapshot, lower, upper, tombstonesMax, this::keep);
     }
 
     private void keep(RocksCursor cursor) {

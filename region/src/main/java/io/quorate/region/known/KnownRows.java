@@ -3,6 +3,7 @@ package io.quorate.region.known;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RowPrograms.Memo;
+import io.quorate.region.skip.DeadSpans;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class KnownRows {
     private final MemoCache cache;
     private final CachedRows rows;
+    private final DeadSpans dead = new DeadSpans();
     private final ReentrantLock lock = new ReentrantLock();
 
     /// By their first keys, without overlaps. Guarded by `lock`, as all below.
@@ -40,6 +42,11 @@ public final class KnownRows {
     /// Those that were read by their keys.
     public CachedRows rows() {
         return rows;
+    }
+
+    /// Where there are none. It is told of writes separately, with their records.
+    public DeadSpans dead() {
+        return dead;
     }
 
     /// Values or locks of these keys are about to change in the engine.
@@ -105,6 +112,7 @@ public final class KnownRows {
     /// Anything may have changed.
     public void forgetAll() {
         rows.forgetAll();
+        dead.forgetAll();
         List<Stretch> gone;
         lock.lock();
         try {

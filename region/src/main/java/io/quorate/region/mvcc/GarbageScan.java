@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// deletion. What was garbage once is so for ever: nothing is written below a safe point. So replicas
 /// may forget at their own pace, whatever is applied meanwhile.
 public final class GarbageScan {
+    /// Records that are too new are stepped over up to so many in a row; then the cursor seeks.
+    private static final int STEPS_MAX = 8;
+
     private final EngineSnapshot snapshot;
     private final Timestamp safePoint;
     private final EngineBatch garbage = new EngineBatch();
@@ -33,7 +36,12 @@ public final class GarbageScan {
     /// @param garbage what to delete, in one step
     /// @param records how many records were looked at
     /// @param resumeAt where to go on; null at the end of the range
-    public record Page(EngineBatch garbage, long records, @Nullable ByteSlice resumeAt) {}
+    /// @param unjudged the first record that was not looked at, if the page ends among the versions of a key
+    public record Page(
+            EngineBatch garbage,
+            long records,
+            @Nullable ByteSlice resumeAt,
+            @Nullable ByteSlice unjudged) {}
 
     private GarbageScan(EngineSnapshot snapshot, Timestamp safePoint) {
         this.snapshot = snapshot;
@@ -44,39 +52,68 @@ public final class GarbageScan {
     /// deletes before asking for the next one, or it will find them again.
     public static Page page(
             EngineSnapshot snapshot, KeyRange range, Timestamp safePoint, int recordsMax) {
-        return new GarbageScan(snapshot, safePoint).scan(range, recordsMax);
+        return page(snapshot, range, safePoint, recordsMax, null);
     }
 
-    private Page scan(KeyRange range, int recordsMax) {
+    /// @param unjudged of the page before. It spares the walk over the tombstones that earlier pages left in a hot key
+    public static Page page(
+            EngineSnapshot snapshot,
+            KeyRange range,
+            Timestamp safePoint,
+            int recordsMax,
+            @Nullable ByteSlice unjudged) {
+        return new GarbageScan(snapshot, safePoint).scan(range, recordsMax, unjudged);
+    }
+
+    private Page scan(KeyRange range, int recordsMax, @Nullable ByteSlice unjudged) {
         ByteSlice end = range.end();
         try (Cursor cursor =
                 snapshot.cursor(
                         Family.WRITE,
                         VersionKey.prefix(range.start()),
                         end == null ? null : VersionKey.prefix(end))) {
-            for (cursor.seekToFirst(); cursor.valid(); cursor.next()) {
+            int tooNew = 0;
+            cursor.seekToFirst();
+            while (cursor.valid()) {
                 ByteSlice key = cursor.key();
                 boolean sameKey = VersionKey.isOf(key, prefix);
                 if (!sameKey) {
                     endKey();
                     prefix = VersionKey.prefixOf(key);
+                    tooNew = 0;
                 }
                 if (sameKey ? garbage.writes().size() >= recordsMax : records >= recordsMax) {
-                    return new Page(garbage, records, VersionKey.userKey(key));
+                    return new Page(
+                            garbage, records, VersionKey.userKey(key), sameKey ? key : null);
                 }
                 records++;
-                judge(key, cursor.value());
+                if (VersionKey.timestamp(key).isAfter(safePoint)) {
+                    if (++tooNew == STEPS_MAX) {
+                        cursor.seek(VersionKey.withTimestamp(prefix, safePoint));
+                        continue;
+                    }
+                } else {
+                    judge(key, cursor.value());
+                    // A deletion may go only once this very walk has found nothing left behind it.
+                    if (seen
+                            && hiding == null
+                            && unjudged != null
+                            && VersionKey.isOf(unjudged, prefix)
+                            && key.compareTo(unjudged) < 0) {
+                        cursor.seek(unjudged);
+                        continue;
+                    }
+                }
+                cursor.next();
             }
         }
         endKey();
-        return new Page(garbage, records, null);
+        return new Page(garbage, records, null, null);
     }
 
     private void judge(ByteSlice key, ByteSlice value) {
         Timestamp at = VersionKey.timestamp(key);
-        if (at.isAfter(safePoint)) {
-            return;
-        }
+
         WriteRecord record = WriteRecord.decode(value);
         switch (record.kind()) {
             case ROLLBACK -> {

@@ -9,6 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.skip.KeyCursor;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public final class MvccReader implements AutoCloseable {
     private final KeyRange range;
     private final Retention retention;
     private final @Nullable HeldLocks held;
-    private @Nullable Cursor writes;
+    private @Nullable KeyCursor writes;
     private @Nullable Newest lastNewest;
 
     /// Keys whose locks were read together, and those locks; the next one asked for is at `expectedAt`.
@@ -112,7 +113,7 @@ public final class MvccReader implements AutoCloseable {
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
         ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = writes();
+        Cursor cursor = writes(prefix);
         cursor.seek(VersionKey.withTimestamp(prefix, read));
         WriteRecord record = firstChange(cursor, prefix);
         return record == null ? null : value(snapshot, prefix, record);
@@ -139,7 +140,7 @@ public final class MvccReader implements AutoCloseable {
             return null;
         }
         Version put = null;
-        Cursor cursor = writes();
+        Cursor cursor = writes(newest.prefix());
         for (cursor.seek(newest.prefix()); standsOn(cursor, newest.prefix()); cursor.next()) {
             Version version = version(cursor);
             if (!version.at().isAfter(floor)) {
@@ -168,7 +169,7 @@ public final class MvccReader implements AutoCloseable {
     /// When the key's value last changed up to `at`; zero if never.
     public Timestamp lastChange(ByteSlice key, Timestamp at) {
         ByteSlice prefix = VersionKey.prefix(key);
-        Cursor cursor = writes();
+        Cursor cursor = writes(prefix);
         cursor.seek(VersionKey.withTimestamp(prefix, at));
         return firstChange(cursor, prefix) == null
                 ? Timestamp.ZERO
@@ -181,7 +182,7 @@ public final class MvccReader implements AutoCloseable {
         if (newest.version() == null || newest.version().at().isBefore(start)) {
             return null;
         }
-        Cursor cursor = writes();
+        Cursor cursor = writes(newest.prefix());
         cursor.seek(newest.prefix());
         while (standsOn(cursor, newest.prefix())) {
             Version version = version(cursor);
@@ -205,7 +206,7 @@ public final class MvccReader implements AutoCloseable {
         Newest known = lastNewest;
         if (known == null || !known.key().equals(key)) {
             ByteSlice prefix = VersionKey.prefix(key);
-            Cursor cursor = writes();
+            Cursor cursor = writes(prefix);
             cursor.seek(prefix);
             known = new Newest(key, prefix, standsOn(cursor, prefix) ? version(cursor) : null);
             lastNewest = known;
@@ -272,15 +273,15 @@ public final class MvccReader implements AutoCloseable {
         return new Version(VersionKey.timestamp(cursor.key()), WriteRecord.decode(cursor.value()));
     }
 
-    private Cursor writes() {
+    private Cursor writes(ByteSlice prefix) {
         if (writes == null) {
             ByteSlice end = range.end();
             writes =
-                    snapshot.cursor(
-                            Family.WRITE,
+                    new KeyCursor(
+                            snapshot,
                             VersionKey.prefix(range.start()),
                             end == null ? null : VersionKey.prefix(end));
         }
-        return writes;
+        return writes.of(prefix);
     }
 }

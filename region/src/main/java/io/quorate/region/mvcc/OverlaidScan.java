@@ -1,13 +1,12 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.region.api.EngineSnapshot;
-import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
-import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.skip.SkippingCursor;
+import io.quorate.region.skip.SkippingSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class OverlaidScan {
     private static final int KEYS_PER_STRETCH = 1_024;
 
-    private final EngineSnapshot snapshot;
+    private final SkippingSnapshot snapshot;
     private final KeyRange range;
     private final ReadView view;
     private final RangeScan versions;
@@ -32,7 +31,7 @@ final class OverlaidScan {
     private record Stretch(List<Place> places, @Nullable ByteSlice behind) {}
 
     /// @param versions over the same range
-    OverlaidScan(EngineSnapshot snapshot, KeyRange range, ReadView view, RangeScan versions) {
+    OverlaidScan(SkippingSnapshot snapshot, KeyRange range, ReadView view, RangeScan versions) {
         this.snapshot = snapshot;
         this.range = range;
         this.view = view;
@@ -44,8 +43,12 @@ final class OverlaidScan {
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
         ByteSlice at = range.start();
-        while (at != null) {
-            Stretch stretch = stretch(at, Math.min(limit, KEYS_PER_STRETCH));
+        // Stretches grow: where few keys have a row, each would otherwise cost a cursor over the
+        // locks.
+        for (int keys = Math.min(limit, KEYS_PER_STRETCH);
+                at != null;
+                keys = Math.min(2 * keys, KEYS_PER_STRETCH)) {
+            Stretch stretch = stretch(at, keys);
             for (Place place : stretch.places()) {
                 if (place.blocking() != null) {
                     return new RangeScan.Page(place.blocking(), List.of(), null);
@@ -96,9 +99,9 @@ final class OverlaidScan {
                 versions.look(
                         from, keysMax, (key, value) -> changed.add(new Place(key, value, null)));
         List<Place> locked = new ArrayList<>();
-        try (Cursor locks =
-                snapshot.cursor(Family.LOCK, from, behind == null ? range.end() : behind)) {
-            for (locks.seekToFirst(); locks.valid(); locks.next()) {
+        try (SkippingCursor locks =
+                snapshot.locks(new KeyRange(from, behind == null ? range.end() : behind), false)) {
+            for (locks.begin(); locks.valid(); locks.passLock()) {
                 if (locked.size() == keysMax) {
                     behind = locks.key();
                     break;
@@ -109,7 +112,10 @@ final class OverlaidScan {
                 } else if (view.seesThrough(lock)) {
                     ByteSlice prefix = VersionKey.prefix(locks.key());
                     locked.add(
-                            new Place(locks.key(), MvccReader.value(snapshot, prefix, lock), null));
+                            new Place(
+                                    locks.key(),
+                                    MvccReader.value(snapshot.engine(), prefix, lock),
+                                    null));
                 }
             }
         }

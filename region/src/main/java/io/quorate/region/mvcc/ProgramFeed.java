@@ -1,13 +1,13 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.RowPrograms.Recall;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.known.Stretch;
+import io.quorate.region.skip.SkippingSnapshot;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public final class ProgramFeed {
     /// @param look begun before the snapshot was taken
     /// @param hasTime asked now and then between rows; of one class in production, lest the loop be compiled again
     public static Fed run(
-            EngineSnapshot snapshot,
+            SkippingSnapshot snapshot,
             KeyRange range,
             int keysMax,
             ReadView view,

@@ -2,14 +2,14 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
-import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.known.KnownRows;
+import io.quorate.region.skip.SkippingCursor;
+import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// them beyond that part would make every page of a table that was just written as dear as the table.
 ///
 /// Most keys have one version or few, so the cursor first walks a few steps to the version it wants
-/// or to the next key, and seeks only when that was not enough: a seek costs as much as many steps.
+/// or to the next key, and seeks only when that was not enough: a seek costs as much as many steps. Keys without a row are
+/// reported to the [SkippingCursor], so that the next scan jumps them.
 public final class RangeScan implements AutoCloseable {
     /// Steps before a seek.
     private static final int STEPS_MAX = 8;
@@ -33,26 +34,30 @@ public final class RangeScan implements AutoCloseable {
     /// What is remembered together.
     private static final int KEYS_PER_STRETCH = 1_024;
 
-    private final EngineSnapshot snapshot;
+    private final SkippingSnapshot snapshot;
     private final KeyRange range;
     private final ReadView view;
     private final boolean reverse;
-    private final Cursor writes;
+    private final SkippingCursor writes;
 
-    /// Of the versions that [#visibleForwards] met.
-    private Timestamp newest = Timestamp.ZERO;
+    /// Of the records of the key that was visited last.
+    private Timestamp newestOfKey = Timestamp.ZERO;
 
-    private RangeScan(EngineSnapshot snapshot, KeyRange range, ReadView view, boolean reverse) {
+    /// What [#look] returned last.
+    private @Nullable ByteSlice lookedUpTo;
+
+    private RangeScan(SkippingSnapshot snapshot, KeyRange range, ReadView view, boolean reverse) {
         this.snapshot = snapshot;
         this.range = range;
         this.view = view;
         this.reverse = reverse;
         ByteSlice end = range.end();
         writes =
-                snapshot.cursor(
-                        Family.WRITE,
+                snapshot.versions(
                         VersionKey.prefix(range.start()),
-                        end == null ? null : VersionKey.prefix(end));
+                        end == null ? null : VersionKey.prefix(end),
+                        view.read(),
+                        reverse);
     }
 
     /// What a scan found. Where a lock was met nothing else is told.
@@ -65,7 +70,7 @@ public final class RangeScan implements AutoCloseable {
     /// Reads up to `limit` rows, and stops after the row that makes it `bytesMax` bytes. Backwards, the locks
     /// of committed transactions stand in the way as others do.
     public static Page scan(
-            EngineSnapshot snapshot,
+            SkippingSnapshot snapshot,
             KeyRange range,
             boolean reverse,
             int limit,
@@ -82,14 +87,14 @@ public final class RangeScan implements AutoCloseable {
     ///
     /// @param ranges one at least, in order, without overlaps
     public static Page scanEach(
-            EngineSnapshot snapshot,
+            SkippingSnapshot snapshot,
             List<KeyRange> ranges,
             int limit,
             int bytesMax,
             ReadView view) {
         KeyRange all = new KeyRange(ranges.getFirst().start(), ranges.getLast().end());
         try (RangeScan scan = new RangeScan(snapshot, all, view.opaque(), false);
-                Cursor locks = snapshot.cursor(Family.LOCK, all.start(), all.end())) {
+                SkippingCursor locks = snapshot.locks(all, false)) {
             return scan.fronts(ranges, limit, bytesMax, locks);
         }
     }
@@ -98,7 +103,7 @@ public final class RangeScan implements AutoCloseable {
     ///
     /// @param earlier of the rows of the whole range; null if there is none
     static ProgramFeed.Fed feed(
-            EngineSnapshot snapshot,
+            SkippingSnapshot snapshot,
             KeyRange range,
             int keysMax,
             ReadView view,
@@ -131,29 +136,32 @@ public final class RangeScan implements AutoCloseable {
         boolean wantsMore = true;
         boolean isInTime = true;
         int left = keysMax;
-        writes.seekToFirst();
+        writes.begin();
         while (left > 0 && isInTime && wantsMore && writes.valid()) {
             boolean remembers = look.hasRoom();
             if (remembers) {
                 run.beginMemo();
             }
-            newest = Timestamp.ZERO;
+            Timestamp newest = Timestamp.ZERO;
             ByteSlice last = VersionKey.prefixOf(writes.key());
             int keys = 0;
             long bytes = 0;
             while (keys < Math.min(left, KEYS_PER_STRETCH) && wantsMore && writes.valid()) {
                 last = VersionKey.prefixOf(writes.key());
-                ByteSlice value = visibleForwards(last);
+                ByteSlice value = visit(last);
+                newest = Timestamp.max(newest, newestOfKey);
                 if (value != null) {
                     ByteSlice key = readsKeys ? VersionKey.userKeyOf(last) : ByteSlice.EMPTY;
                     wantsMore = run.take(key, value);
                     bytes += value.length();
                 }
-                leaveKey(last);
+
                 if (++keys % KEYS_PER_PAUSE == 0) {
                     isInTime = hasTime.getAsBoolean();
                 }
             }
+            // An older reader may see rows in a span that was jumped.
+            newest = Timestamp.max(newest, writes.newestSkipped());
             left -= keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
             boolean isLast = wantsMore && !writes.valid();
             ByteSlice behind = isLast ? range.end() : VersionKey.userKeyOf(last).successor();
@@ -184,28 +192,30 @@ public final class RangeScan implements AutoCloseable {
     /// @return the first key not looked at; null at the end of the range
     @Nullable ByteSlice look(
             ByteSlice from, int keysMax, BiConsumer<ByteSlice, @Nullable ByteSlice> places) {
-        writes.seek(VersionKey.prefix(from));
+        if (!from.equals(lookedUpTo)) {
+            writes.beginAt(VersionKey.prefix(from));
+        }
         for (int keys = 0; keys < keysMax && writes.valid(); keys++) {
             ByteSlice prefix = VersionKey.prefixOf(writes.key());
-            places.accept(VersionKey.userKeyOf(prefix), visibleForwards(prefix));
-            leaveKey(prefix);
+            places.accept(VersionKey.userKeyOf(prefix), visit(prefix));
         }
-        return writes.valid() ? VersionKey.userKeyOf(VersionKey.prefixOf(writes.key())) : null;
+        lookedUpTo =
+                writes.valid() ? VersionKey.userKeyOf(VersionKey.prefixOf(writes.key())) : null;
+        return lookedUpTo;
     }
 
     private Page page(int limit, int bytesMax) {
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
-        toFirst(writes);
+        writes.begin();
         while (writes.valid() && rows.size() < limit && bytes < bytesMax) {
             ByteSlice prefix = VersionKey.prefixOf(writes.key());
-            ByteSlice value = reverse ? visibleBackwards(prefix) : visibleForwards(prefix);
+            ByteSlice value = visit(prefix);
             if (value != null) {
                 ByteSlice key = VersionKey.userKeyOf(prefix);
                 rows.add(new KeyValue(key, value));
                 bytes += key.length() + value.length();
             }
-            leaveKey(prefix);
         }
         if (rows.isEmpty() || (rows.size() < limit && bytes < bytesMax)) {
             return page(firstBlocking(range), rows, null);
@@ -222,7 +232,7 @@ public final class RangeScan implements AutoCloseable {
         return page(null, rows, isDone ? null : behind);
     }
 
-    private Page fronts(List<KeyRange> ranges, int limit, int bytesMax, Cursor locks) {
+    private Page fronts(List<KeyRange> ranges, int limit, int bytesMax, SkippingCursor locks) {
         List<KeyValue> rows = new ArrayList<>();
         long bytes = 0;
         for (KeyRange each : ranges) {
@@ -231,19 +241,18 @@ public final class RangeScan implements AutoCloseable {
             }
             ByteSlice end = each.end();
             ByteSlice behind = end == null ? null : VersionKey.prefix(end);
-            writes.seek(VersionKey.prefix(each.start()));
+            writes.beginAt(VersionKey.prefix(each.start()));
             for (int left = limit; left > 0 && isBefore(writes, behind); ) {
                 ByteSlice prefix = VersionKey.prefixOf(writes.key());
-                ByteSlice value = visibleForwards(prefix);
+                ByteSlice value = visit(prefix);
                 if (value != null) {
                     ByteSlice key = VersionKey.userKeyOf(prefix);
                     rows.add(new KeyValue(key, value));
                     bytes += key.length() + value.length();
                     left--;
                 }
-                leaveKey(prefix);
             }
-            for (locks.seek(each.start()); isBefore(locks, end); locks.next()) {
+            for (locks.beginAt(each.start()); isBefore(locks, end); locks.passLock()) {
                 LockRecord lock = LockRecord.decode(locks.value());
                 if (view.isBlockedBy(lock)) {
                     return new Page(lock.info(locks.key()), List.of(), null);
@@ -270,8 +279,8 @@ public final class RangeScan implements AutoCloseable {
 
     /// @param passed told the keys of the locks before it
     private @Nullable LockInfo firstBlocking(KeyRange read, Consumer<ByteSlice> passed) {
-        try (Cursor locks = snapshot.cursor(Family.LOCK, read.start(), read.end())) {
-            for (toFirst(locks); locks.valid(); step(locks)) {
+        try (SkippingCursor locks = snapshot.locks(read, reverse)) {
+            for (locks.begin(); locks.valid(); locks.passLock()) {
                 LockRecord lock = LockRecord.decode(locks.value());
                 if (view.isBlockedBy(lock)) {
                     return lock.info(locks.key());
@@ -283,6 +292,15 @@ public final class RangeScan implements AutoCloseable {
         return null;
     }
 
+    /// The value of the key on which the cursor stands, or null. Leaves it on the next key.
+    private @Nullable ByteSlice visit(ByteSlice prefix) {
+        ByteSlice value = reverse ? visibleBackwards(prefix) : visibleForwards(prefix);
+        leaveKey(prefix);
+        writes.passed(
+                prefix, value == null && !newestOfKey.isAfter(view.read()) ? newestOfKey : null);
+        return value;
+    }
+
     /// Stands on the newest version of the key.
     private @Nullable ByteSlice visibleForwards(ByteSlice prefix) {
         Timestamp read = view.read();
@@ -291,8 +309,8 @@ public final class RangeScan implements AutoCloseable {
                 return null;
             }
             Timestamp version = VersionKey.timestamp(writes.key());
-            if (steps == 0 && version.isAfter(newest)) {
-                newest = version;
+            if (steps == 0) {
+                newestOfKey = version;
             }
             if (!version.isAfter(read)) {
                 return changedValue(prefix);
@@ -308,9 +326,14 @@ public final class RangeScan implements AutoCloseable {
         Timestamp read = view.read();
         WriteRecord visible = null;
         for (int steps = 0; steps < STEPS_MAX; steps++) {
-            if (!MvccReader.standsOn(writes, prefix)
-                    || VersionKey.timestamp(writes.key()).isAfter(read)) {
-                return visible == null ? null : MvccReader.value(snapshot, prefix, visible);
+            boolean isOnKey = MvccReader.standsOn(writes, prefix);
+            if (isOnKey) {
+                newestOfKey = VersionKey.timestamp(writes.key());
+            }
+            if (!isOnKey || newestOfKey.isAfter(read)) {
+                return visible == null
+                        ? null
+                        : MvccReader.value(snapshot.engine(), prefix, visible);
             }
             WriteRecord record = WriteRecord.decode(writes.value());
             switch (record.kind()) {
@@ -319,15 +342,15 @@ public final class RangeScan implements AutoCloseable {
             }
             writes.previous();
         }
-        writes.seek(VersionKey.withTimestamp(prefix, read));
-        ByteSlice value = changedValue(prefix);
+        writes.seek(prefix);
+        ByteSlice value = visibleForwards(prefix);
         writes.seekForPrevious(prefix);
         return value;
     }
 
     private @Nullable ByteSlice changedValue(ByteSlice prefix) {
         WriteRecord record = MvccReader.firstChange(writes, prefix);
-        return record == null ? null : MvccReader.value(snapshot, prefix, record);
+        return record == null ? null : MvccReader.value(snapshot.engine(), prefix, record);
     }
 
     private void leaveKey(ByteSlice prefix) {
@@ -344,14 +367,6 @@ public final class RangeScan implements AutoCloseable {
             } else {
                 writes.seek(VersionKey.withTimestamp(prefix, Timestamp.ZERO).successor());
             }
-        }
-    }
-
-    private void toFirst(Cursor cursor) {
-        if (reverse) {
-            cursor.seekToLast();
-        } else {
-            cursor.seekToFirst();
         }
     }
 

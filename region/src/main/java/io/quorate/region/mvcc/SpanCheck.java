@@ -2,13 +2,14 @@ package io.quorate.region.mvcc;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
-import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.skip.SkippingCursor;
+import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +20,14 @@ public final class SpanCheck {
     /// Keys that one request looks at: some tens of milliseconds.
     private static final int KEYS_MAX = 65_536;
 
-    private final EngineSnapshot snapshot;
-    private final EngineSnapshot.Cursor writes;
+    private final SkippingSnapshot snapshot;
+    private final SkippingCursor writes;
     private final RegionRequest.Validate request;
     private final ReadView view;
     private int keysLeft = KEYS_MAX;
 
     private SpanCheck(
-            EngineSnapshot snapshot, EngineSnapshot.Cursor writes, RegionRequest.Validate request) {
+            SkippingSnapshot snapshot, SkippingCursor writes, RegionRequest.Validate request) {
         this.snapshot = snapshot;
         this.writes = writes;
         this.request = request;
@@ -35,13 +36,14 @@ public final class SpanCheck {
 
     /// @param region holds the start of the first span
     public static RegionReply.Validated run(
-            EngineSnapshot snapshot, KeyRange region, RegionRequest.Validate request) {
+            SkippingSnapshot snapshot, KeyRange region, RegionRequest.Validate request) {
         ByteSlice end = region.end();
-        try (EngineSnapshot.Cursor writes =
-                snapshot.cursor(
-                        Family.WRITE,
+        try (SkippingCursor writes =
+                snapshot.versions(
                         VersionKey.prefix(region.start()),
-                        end == null ? null : VersionKey.prefix(end))) {
+                        end == null ? null : VersionKey.prefix(end),
+                        request.snapshot(),
+                        false)) {
             return new SpanCheck(snapshot, writes, request).checkAll(region);
         }
     }
@@ -71,7 +73,7 @@ public final class SpanCheck {
     private RegionReply.Validated checkVersions(KeyRange span) {
         ByteSlice end = span.end();
         ByteSlice behind = end == null ? null : VersionKey.prefix(end);
-        writes.seek(VersionKey.prefix(span.start()));
+        writes.beginAt(VersionKey.prefix(span.start()));
         while (writes.valid() && (behind == null || writes.key().compareTo(behind) < 0)) {
             ByteSlice prefix = VersionKey.prefixOf(writes.key());
             if (keysLeft-- <= 0) {
@@ -81,6 +83,7 @@ public final class SpanCheck {
             if (conflict != null) {
                 return new RegionReply.Validated(conflict, null);
             }
+            writes.passed(prefix, null);
             Cancellation.step();
         }
         return new RegionReply.Validated(null, null);
@@ -111,11 +114,11 @@ public final class SpanCheck {
 
     private @Nullable LockInfo firstLock(KeyRange span) {
         if (span.start().successor().equals(span.end())) {
-            ByteSlice bytes = snapshot.get(Family.LOCK, span.start());
+            ByteSlice bytes = snapshot.engine().get(Family.LOCK, span.start());
             return bytes == null ? null : blocking(span.start(), bytes);
         }
-        try (EngineSnapshot.Cursor locks = snapshot.cursor(Family.LOCK, span.start(), span.end())) {
-            for (locks.seekToFirst(); locks.valid(); locks.next()) {
+        try (SkippingCursor locks = snapshot.locks(span, false)) {
+            for (locks.begin(); locks.valid(); locks.passLock()) {
                 LockInfo lock = blocking(locks.key(), locks.value());
                 if (lock != null) {
                     return lock;

@@ -15,6 +15,7 @@ import io.quorate.region.api.RowPrograms;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.ReadView;
+import io.quorate.region.skip.SkippingSnapshot;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +83,14 @@ final class ReadAhead {
                 ByteSlice resumeAt =
                         here.isEmpty()
                                 ? null
-                                : ProgramFeed.run(snapshot, here, PAGE_KEYS, view, run, time, look)
+                                : ProgramFeed.run(
+                                                SkippingSnapshot.plain(snapshot),
+                                                here,
+                                                PAGE_KEYS,
+                                                view,
+                                                run,
+                                                time,
+                                                look)
                                         .resumeAt();
                 if (resumeAt == null) {
                     done = request;

@@ -27,6 +27,8 @@ import io.quorate.region.mvcc.RangeScan;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.mvcc.VersionScan;
+import io.quorate.region.skip.DeadSpans;
+import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,7 +127,7 @@ final class ReadPipeline {
     /// where the other side does not, the scan goes on at the border.
     RegionReply scan(RegionRequest.Scan request, Deadline deadline) {
         ReadView view = view(request.read(), request.resolved(), request.committed());
-        return readVersions(
+        return scanVersions(
                 request.header(),
                 request.read(),
                 () -> guard.obstacle(request.range(), request.read()),
@@ -151,7 +153,7 @@ final class ReadPipeline {
     RegionReply scanEach(RegionRequest.ScanEach request, Deadline deadline) {
         ReadView view = view(request.read(), request.resolved(), List.of());
         List<KeyRange> asked = request.ranges();
-        return readVersions(
+        return scanVersions(
                 request.header(),
                 request.read(),
                 () -> obstacle(asked, request.read()),
@@ -190,7 +192,7 @@ final class ReadPipeline {
             ahead.missed(request, view(request.read(), request.resolved(), request.committed()));
         }
         try (KnownRows.Look look = machine.known().look()) {
-            return readVersions(
+            return scanVersions(
                     request.header(),
                     request.read(),
                     () -> guard.obstacle(request.range(), request.read()),
@@ -200,7 +202,7 @@ final class ReadPipeline {
     }
 
     private RegionReply runProgram(
-            RegionRequest.RunProgram request, EngineSnapshot snapshot, KnownRows.Look look) {
+            RegionRequest.RunProgram request, SkippingSnapshot snapshot, KnownRows.Look look) {
         KeyRange here = here(request.range(), false);
         if (here == null) {
             return new RegionError.KeyNotInRegion(machine.descriptor());
@@ -234,25 +236,27 @@ final class ReadPipeline {
     RegionReply validate(RegionRequest.Validate request, Deadline deadline) {
         KeyRange all =
                 new KeyRange(request.spans().getFirst().start(), request.spans().getLast().end());
-        return read(
-                request.header(),
-                raised(request.commit(), RegionFaults.Rule.VALIDATION_RAISES_NEWEST_READ),
-                () ->
-                        guard.obstacle(all, request.commit()) == null
-                                ? null
-                                : obstacle(request.spans(), request.commit()),
-                deadline,
-                snapshot -> {
-                    RegionDescriptor region = machine.descriptor();
-                    Timestamp safePoint = machine.retention().safePoint();
-                    if (!region.range().contains(all.start())) {
-                        return new RegionError.KeyNotInRegion(region);
-                    }
-                    // A deletion since the snapshot may be collected, with the row that it hid.
-                    return request.snapshot().isBefore(safePoint)
-                            ? new RegionReply.Validated(new KeyError.TooOld(safePoint), null)
-                            : SpanCheck.run(snapshot, region.range(), request);
-                });
+        try (DeadSpans.Reader dead = register()) {
+            return read(
+                    request.header(),
+                    raised(request.commit(), RegionFaults.Rule.VALIDATION_RAISES_NEWEST_READ),
+                    () ->
+                            guard.obstacle(all, request.commit()) == null
+                                    ? null
+                                    : obstacle(request.spans(), request.commit()),
+                    deadline,
+                    snapshot -> {
+                        RegionDescriptor region = machine.descriptor();
+                        Timestamp safePoint = machine.retention().safePoint();
+                        if (!region.range().contains(all.start())) {
+                            return new RegionError.KeyNotInRegion(region);
+                        }
+                        // A deletion since the snapshot may be collected, with the row that it hid.
+                        return request.snapshot().isBefore(safePoint)
+                                ? new RegionReply.Validated(new KeyError.TooOld(safePoint), null)
+                                : SpanCheck.run(dead.over(snapshot), region.range(), request);
+                    });
+        }
     }
 
     private ReadGuard.@Nullable Publication obstacle(List<KeyRange> ranges, Timestamp read) {
@@ -349,6 +353,27 @@ final class ReadPipeline {
             resumeAt = asked.reverse() ? here.start() : here.end();
         }
         return new RegionReply.Rows(null, page.rows(), resumeAt);
+    }
+
+    /// As [#readVersions], with the spans that a scan may jump.
+    private RegionReply scanVersions(
+            RegionHeader header,
+            Timestamp read,
+            Supplier<ReadGuard.@Nullable Publication> obstacle,
+            Deadline deadline,
+            Function<SkippingSnapshot, RegionReply> answer) {
+        try (DeadSpans.Reader dead = register()) {
+            return readVersions(
+                    header,
+                    read,
+                    obstacle,
+                    deadline,
+                    snapshot -> answer.apply(dead.over(snapshot)));
+        }
+    }
+
+    private DeadSpans.Reader register() {
+        return machine.known().dead().register(context.metrics().deadKeys());
     }
 
     /// As [#read], but refuses where versions may be gone that belong to the answer. What is missing

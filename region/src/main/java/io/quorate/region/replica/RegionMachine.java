@@ -439,7 +439,9 @@ final class RegionMachine implements StateMachine {
             RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
         }
         known.beginWrite(() -> changedKeys(batch.writes));
+        known.dead().beginWrite(batch.writes);
         engine.write(batch.writes);
+        known.dead().endWrite();
         known.endWrite(batch.applied.newest());
         if (batch.movesRows) {
             known.forgetAll();

@@ -12,7 +12,8 @@ public record ReplicaMetrics(
         LongAdder lockWaits,
         LongAdder staleEntries,
         LongAdder splits,
-        LongAdder sweptVersions) {
+        LongAdder sweptVersions,
+        LongAdder deadKeys) {
     public static ReplicaMetrics of(Metrics metrics) {
         return new ReplicaMetrics(
                 metrics.counter("quorate_region_reads_total"),
@@ -22,6 +23,7 @@ public record ReplicaMetrics(
                 metrics.counter("quorate_region_lock_waits_total"),
                 metrics.counter("quorate_region_stale_entries_total"),
                 metrics.counter("quorate_region_splits_total"),
-                metrics.counter("quorate_region_swept_versions_total"));
+                metrics.counter("quorate_region_swept_versions_total"),
+                metrics.counter("quorate_region_dead_keys_total"));
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes what nobody can see any more from a replica's data, a page at a time. Each replica does so by
 /// itself: what one has deleted and another one not yet, no read and no command can tell.
@@ -68,6 +69,7 @@ final class Sweeper {
         Timestamp until = machine.retention().collected();
         long left = 0;
         ByteSlice from = machine.descriptor().range().start();
+        ByteSlice unjudged = null;
         // Half of a snapshot may show a deletion without the versions that it hides.
         Lock noInstalls = context.installs().writeLock();
         while (from != null) {
@@ -85,9 +87,10 @@ final class Sweeper {
                 if (rest.isEmpty()) {
                     break;
                 }
-                GarbageScan.Page page = sweepPage(rest, until);
+                GarbageScan.Page page = sweepPage(rest, until, unjudged);
                 left += page.records() - page.garbage().writes().size();
                 from = page.resumeAt();
+                unjudged = page.unjudged();
             } finally {
                 noInstalls.unlock();
             }
@@ -100,10 +103,11 @@ final class Sweeper {
         context.engine().write(record);
     }
 
-    private GarbageScan.Page sweepPage(KeyRange range, Timestamp until) {
+    private GarbageScan.Page sweepPage(
+            KeyRange range, Timestamp until, @Nullable ByteSlice unjudged) {
         GarbageScan.Page page;
         try (EngineSnapshot snapshot = context.engine().snapshot()) {
-            page = GarbageScan.page(snapshot, range, until, PAGE_RECORDS);
+            page = GarbageScan.page(snapshot, range, until, PAGE_RECORDS, unjudged);
         }
         int deletes = page.garbage().writes().size();
         context.engine().write(page.garbage());

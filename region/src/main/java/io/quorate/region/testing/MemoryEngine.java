@@ -127,20 +127,37 @@ public final class MemoryEngine implements StorageEngine {
 
         @Override
         public Cursor cursor(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
-            return new MapCursor(Objects.requireNonNull(contents.get(family)), lower, upper);
+            return new MapCursor(Objects.requireNonNull(contents.get(family)), lower, upper, false);
+        }
+
+        @Override
+        public Cursor impatientCursor(
+                Family family, ByteSlice lower, @Nullable ByteSlice upper, int tombstonesMax) {
+            return new MapCursor(Objects.requireNonNull(contents.get(family)), lower, upper, true);
         }
 
         @Override
         public void close() {}
     }
 
+    /// A map has no tombstones. So that simulations take the paths for them, an impatient cursor gives up one move in
+    /// so many, chosen by the keys.
     private static final class MapCursor implements EngineSnapshot.Cursor {
+        private static final int MOVES_PER_GIVING_UP = 5;
+
+        private final boolean isImpatient;
+        private boolean gaveUp;
         private final PersistentMap map;
         private final ByteSlice lower;
         private final @Nullable ByteSlice upper;
         private PersistentMap.@Nullable Entry at;
 
-        MapCursor(PersistentMap map, ByteSlice lower, @Nullable ByteSlice upper) {
+        MapCursor(
+                PersistentMap map,
+                ByteSlice lower,
+                @Nullable ByteSlice upper,
+                boolean isImpatient) {
+            this.isImpatient = isImpatient;
             this.map = map;
             this.lower = lower;
             this.upper = upper;
@@ -149,6 +166,11 @@ public final class MemoryEngine implements StorageEngine {
         @Override
         public boolean valid() {
             return at != null;
+        }
+
+        @Override
+        public boolean gaveUp() {
+            return gaveUp;
         }
 
         @Override
@@ -207,7 +229,9 @@ public final class MemoryEngine implements StorageEngine {
                     entry != null
                             && entry.key().compareTo(lower) >= 0
                             && (upper == null || entry.key().compareTo(upper) < 0);
-            at = inside ? entry : null;
+            int hash = Objects.hash(lower, entry == null ? upper : entry.key());
+            gaveUp = isImpatient && Math.floorMod(hash, MOVES_PER_GIVING_UP) == 0;
+            at = inside && !gaveUp ? entry : null;
         }
     }
 }

@@ -32,6 +32,7 @@ import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.SpanCheck;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.WriteRecord;
+import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -167,7 +168,7 @@ final class ScriptWorld {
             return List.of(
                     show(
                             SpanCheck.run(
-                                    snapshot,
+                                    SkippingSnapshot.plain(snapshot),
                                     KeyRange.ALL,
                                     new RegionRequest.Validate(
                                             HEADER,
@@ -315,7 +316,12 @@ final class ScriptWorld {
         try (EngineSnapshot snapshot = engine.snapshot()) {
             page =
                     RangeScan.scan(
-                            snapshot, range, line.has("reverse"), limit, bytesMax, view(line));
+                            SkippingSnapshot.plain(snapshot),
+                            range,
+                            line.has("reverse"),
+                            limit,
+                            bytesMax,
+                            view(line));
         }
         return show(page);
     }
@@ -329,7 +335,9 @@ final class ScriptWorld {
         int limit = (int) line.number("limit", Integer.MAX_VALUE);
         int bytesMax = (int) line.number("bytes", Integer.MAX_VALUE);
         try (EngineSnapshot snapshot = engine.snapshot()) {
-            return show(RangeScan.scanEach(snapshot, ranges, limit, bytesMax, view(line)));
+            return show(
+                    RangeScan.scanEach(
+                            SkippingSnapshot.plain(snapshot), ranges, limit, bytesMax, view(line)));
         }
     }
 

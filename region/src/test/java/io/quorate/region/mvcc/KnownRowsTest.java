@@ -13,6 +13,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.known.MemoCache;
 import io.quorate.region.known.RowCache;
+import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -240,7 +241,7 @@ class KnownRowsTest {
                     }
                     ProgramFeed.Fed fed =
                             ProgramFeed.run(
-                                    snapshot,
+                                    SkippingSnapshot.plain(snapshot),
                                     new KeyRange(from, range.end()),
                                     1 + random.nextInt(2 * KEYS),
                                     new ReadView(at, List.of()),
@@ -286,7 +287,7 @@ class KnownRowsTest {
                 EngineSnapshot snapshot = engine.snapshot()) {
             ProgramFeed.Fed fed =
                     ProgramFeed.run(
-                            snapshot,
+                            SkippingSnapshot.plain(snapshot),
                             KeyRange.ALL,
                             KEYS,
                             new ReadView(new Timestamp(3), List.of()),

@@ -15,6 +15,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.known.MemoCache;
 import io.quorate.region.known.RowCache;
+import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -146,7 +147,12 @@ class OverlaidScanTest {
                         range.isEmpty()
                                 ? new RangeScan.Page(null, List.of(), null)
                                 : RangeScan.scan(
-                                        snapshot, range, false, limit, 1 << 20, view(isSettled));
+                                        SkippingSnapshot.plain(snapshot),
+                                        range,
+                                        false,
+                                        limit,
+                                        1 << 20,
+                                        view(isSettled));
             }
             if (page.blocking() != null) {
                 rows.add("blocked by " + page.blocking().key());
@@ -199,7 +205,7 @@ class OverlaidScanTest {
                     EngineSnapshot snapshot = engine.snapshot()) {
                 ProgramFeed.Fed fed =
                         ProgramFeed.run(
-                                snapshot,
+                                SkippingSnapshot.plain(snapshot),
                                 new KeyRange(at, null),
                                 keysMax,
                                 view(isSettled),
