@@ -15,18 +15,23 @@ record OutcomeToken(Timestamp start, ByteSlice primary) {
         return HexFormat.of().toHexDigits(start.value()) + primary;
     }
 
-    static OutcomeToken parse(String text) {
+    /// Refuses a start that the oracle cannot have given out by `now`: asking for an outcome may leave a rollback
+    /// record at that timestamp, where a later commit would meet it.
+    static OutcomeToken parse(String text, Timestamp now) {
         try {
-            HexFormat hex = HexFormat.of();
-            if (text.length() > START_DIGITS) {
-                return new OutcomeToken(
-                        new Timestamp(HexFormat.fromHexDigitsToLong(text, 0, START_DIGITS)),
-                        ByteSlice.wrap(hex.parseHex(text, START_DIGITS, text.length())));
+            if (text.length() <= START_DIGITS) {
+                throw new IllegalArgumentException("too short");
             }
+            long start = HexFormat.fromHexDigitsToLong(text, 0, START_DIGITS);
+            if (start <= 0 || start > now.value() || start % 2 != 0) {
+                throw new IllegalArgumentException("no start timestamp");
+            }
+            return new OutcomeToken(
+                    new Timestamp(start),
+                    ByteSlice.wrap(HexFormat.of().parseHex(text, START_DIGITS, text.length())));
         } catch (IllegalArgumentException e) {
             throw malformed(text, e);
         }
-        throw malformed(text, new IllegalArgumentException("too short"));
     }
 
     private static QuorateException malformed(String text, IllegalArgumentException cause) {

@@ -140,7 +140,7 @@ public final class Transactions implements TransactionManager {
 
     @Override
     public Outcome outcome(String token) {
-        OutcomeToken asked = OutcomeToken.parse(token);
+        OutcomeToken asked = OutcomeToken.parse(token, services.oracle().next());
         return services.resolver().outcome(asked.primary(), asked.start());
     }
 }

@@ -142,8 +142,17 @@ final class TxnWrites {
             if (lock.kind() == LockKind.PUT && lock.shortValue() == null) {
                 batch.delete(Family.DEFAULT, at);
             }
+        } else if (isCommittedAt(locks.key(), start)) {
+            // No transaction starts at a commit timestamp, but a client may ask for the outcome of
+            // one.
+            return;
         }
         batch.put(Family.WRITE, at, WriteRecord.rollback(start, protect).encode());
+    }
+
+    private boolean isCommittedAt(ByteSlice key, Timestamp at) {
+        WriteRecord there = reader.recordAt(key, at);
+        return there != null && there.kind() != WriteRecord.Kind.ROLLBACK;
     }
 
     private void dropLock(KeyLocks locks, Timestamp start) {
