@@ -66,7 +66,7 @@ final class Scheduler {
     }
 
     Timers.Timer after(long nanos, Runnable action) {
-        return timers.add(nowNanos + Math.max(0, nanos), action);
+        return timers.add(nowNanos + Math.clamp(nanos, 0, Long.MAX_VALUE - nowNanos), action);
     }
 
     SimThread start(Incarnation owner, String name, Runnable body) {

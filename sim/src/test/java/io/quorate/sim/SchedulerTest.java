@@ -47,6 +47,18 @@ class SchedulerTest {
     }
 
     @Test
+    void anEndlessSleepTakesNoSteps() {
+        try (SimWorld world = new SimWorld(1)) {
+            world.runFor(Duration.ofSeconds(1));
+            world.env()
+                    .tasks()
+                    .start("sleep", () -> world.env().tasks().sleepNanos(Long.MAX_VALUE));
+            world.runFor(Duration.ofMillis(1));
+            assertThat(world.steps()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void theSeedDecidesTheOrderOfThreads() {
         Set<List<Integer>> orders = new HashSet<>();
         for (long seed = 0; seed < 100; seed++) {
