@@ -16,12 +16,19 @@ public final class SecondJvm {
 
     /// Runs the main method of a class; returns the lines it printed.
     public static List<String> run(Class<?> main, List<String> arguments) throws IOException {
+        return run(main, arguments, () -> {});
+    }
+
+    /// @param meanwhile runs here while the other JVM works
+    public static List<String> run(Class<?> main, List<String> arguments, Runnable meanwhile)
+            throws IOException {
         List<String> command =
                 new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                                 "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 main.getName()));
@@ -32,7 +39,11 @@ public final class SecondJvm {
         try (BufferedReader reader =
                 new BufferedReader(
                         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            meanwhile.run();
             reader.lines().forEach(lines::add);
+        } catch (RuntimeException | Error failure) {
+            process.destroyForcibly();
+            throw failure;
         }
         int code = exitCode(process);
         if (code != 0) {

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raftstore.FaultSwitches;
 import io.quorate.region.api.RegionFaults;
-import io.quorate.sim.SecondJvm;
 import io.quorate.tests.sim.Cluster.Switches;
 import io.quorate.txn.api.TxnFaults;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
@@ -59,13 +56,8 @@ class BankSimTest {
 
     @Test
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
-        List<String> seeds = new ArrayList<>();
-        List<String> here = new ArrayList<>();
-        for (long seed = 0; seed < (FULL ? 10 : 3); seed++) {
-            seeds.add(Long.toString(seed));
-            here.add(BankRun.run(seed, Switches.NONE).toString());
-        }
-        assertThat(SecondJvm.run(BankRun.class, seeds)).isEqualTo(here);
+        SeedRunner.assertRepeatsInAnotherJvm(
+                BankRun.class, FULL ? 10 : 3, seed -> BankRun.run(seed, Switches.NONE));
     }
 
     @Test

@@ -1,14 +1,10 @@
 package io.quorate.tests.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raftstore.FaultSwitches;
 import io.quorate.raftstore.RaftStoreConfig;
-import io.quorate.sim.SecondJvm;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
@@ -41,13 +37,8 @@ class RaftSimTest {
 
     @Test
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
-        List<String> seeds = new ArrayList<>();
-        List<String> here = new ArrayList<>();
-        for (long seed = 0; seed < 3; seed++) {
-            seeds.add(Long.toString(seed));
-            here.add(RegisterRun.run(seed, RegisterRun.config()).toString());
-        }
-        assertThat(SecondJvm.run(RegisterRun.class, seeds)).isEqualTo(here);
+        SeedRunner.assertRepeatsInAnotherJvm(
+                RegisterRun.class, 3, seed -> RegisterRun.run(seed, RegisterRun.config()));
     }
 
     @Test

@@ -1,10 +1,16 @@
 package io.quorate.tests.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.SecondJvm;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 
 /// Runs a test once per seed: `-Dquorate.seeds=1000` says how many, `-Dquorate.first=1000` from
 /// which on (0 if not said), `-Dquorate.seed=42` chooses one. Stops at the first seed that fails,
@@ -44,6 +50,20 @@ public final class SeedRunner {
         if (failed != null) {
             throw failed;
         }
+    }
+
+    /// The outcome of each of the first seeds is what the main method of that class prints for it in another JVM.
+    static void assertRepeatsInAnotherJvm(Class<?> main, int seeds, LongFunction<Object> outcome)
+            throws IOException {
+        List<String> here = new ArrayList<>();
+        List<String> there =
+                SecondJvm.run(
+                        main,
+                        LongStream.range(0, seeds).mapToObj(Long::toString).toList(),
+                        () ->
+                                LongStream.range(0, seeds)
+                                        .forEach(seed -> here.add(outcome.apply(seed).toString())));
+        assertThat(there).hasSize(seeds).isEqualTo(here);
     }
 
     private void runSeeds(

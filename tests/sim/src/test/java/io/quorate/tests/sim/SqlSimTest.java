@@ -1,10 +1,6 @@
 package io.quorate.tests.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.quorate.sim.SecondJvm;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SqlSimTest {
@@ -15,7 +11,6 @@ class SqlSimTest {
 
     @Test
     void aRunRepeatsToTheByteInAnotherJvm() throws IOException {
-        assertThat(SecondJvm.run(SqlRun.class, List.of("0", "1")))
-                .isEqualTo(List.of(SqlRun.run(0).toString(), SqlRun.run(1).toString()));
+        SeedRunner.assertRepeatsInAnotherJvm(SqlRun.class, 2, seed -> SqlRun.run(seed));
     }
 }
