@@ -34,7 +34,7 @@ final class MemoryStore implements TransactionManager {
     private static final RowPrograms PROGRAMS = QuorateSql.programs();
 
     // Another map after each commit: cursors read on in the one they began with.
-    private volatile TreeMap<ByteSlice, ByteSlice> committed = new TreeMap<>();
+    private volatile NavigableMap<ByteSlice, ByteSlice> committed = new TreeMap<>();
     private long clock = 1000;
 
     synchronized Timestamp tick() {
@@ -151,11 +151,7 @@ final class MemoryStore implements TransactionManager {
 
         @Override
         public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
-            NavigableMap<ByteSlice, ByteSlice> part = seen().tailMap(range.start(), true);
-            ByteSlice end = range.end();
-            if (end != null) {
-                part = part.headMap(end, false);
-            }
+            NavigableMap<ByteSlice, ByteSlice> part = seen(range);
             Iterator<Map.Entry<ByteSlice, ByteSlice>> entries =
                     (reverse ? part.descendingMap() : part).entrySet().iterator();
             return new RowCursor() {
@@ -236,12 +232,25 @@ final class MemoryStore implements TransactionManager {
             return run.result();
         }
 
-        private TreeMap<ByteSlice, ByteSlice> seen() {
-            if (writes.isEmpty()) {
-                return committed;
+        private static <V> NavigableMap<ByteSlice, V> within(
+                NavigableMap<ByteSlice, V> all, KeyRange range) {
+            NavigableMap<ByteSlice, V> tail = all.tailMap(range.start(), true);
+            ByteSlice end = range.end();
+            return end == null ? tail : tail.headMap(end, false);
+        }
+
+        private NavigableMap<ByteSlice, ByteSlice> seen(KeyRange range) {
+            return merged(within(committed, range), within(writes, range));
+        }
+
+        private static NavigableMap<ByteSlice, ByteSlice> merged(
+                NavigableMap<ByteSlice, ByteSlice> rows,
+                Map<ByteSlice, Optional<ByteSlice>> changes) {
+            if (changes.isEmpty()) {
+                return rows;
             }
-            TreeMap<ByteSlice, ByteSlice> merged = new TreeMap<>(committed);
-            writes.forEach((key, value) -> {
+            TreeMap<ByteSlice, ByteSlice> merged = new TreeMap<>(rows);
+            changes.forEach((key, value) -> {
                 if (value.isPresent()) {
                     merged.put(key, value.get());
                 } else {
@@ -326,7 +335,7 @@ final class MemoryStore implements TransactionManager {
                         throw duplicate.get();
                     }
                 });
-                committed = seen();
+                committed = merged(committed, writes);
                 return tick();
             }
         }
