@@ -36,6 +36,11 @@ public final class SqlConversation implements AutoCloseable {
         return rows;
     }
 
+    /// The payloads of the notifications that have arrived since the last call.
+    public List<String> takeNotifications() {
+        return session.takeNotifications().stream().map(Session.Notification::payload).toList();
+    }
+
     /// From any thread: ends the statement that runs.
     void cancel() {
         session.cancel();

@@ -129,6 +129,14 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
     static final class Watcher implements Client {
         volatile boolean isDisconnected;
 
+        /// Runs on the session's thread between a commit and its answer.
+        Runnable onCommit = () -> {};
+
+        @Override
+        public void afterCommit() {
+            onCommit.run();
+        }
+
         @Override
         public @Nullable InetSocketAddress address() {
             return null;
@@ -172,6 +180,19 @@ final class SimulatedDatabase implements Interleaving.Database, AutoCloseable {
         public String answer() {
             assertThat(endsWithin(Duration.ofSeconds(30))).as("the statement ends").isTrue();
             return answer.peek();
+        }
+
+        /// The payloads that have arrived since the last call, or the error that ends the session.
+        String notifications() {
+            return world.call(
+                    env,
+                    () -> {
+                        try {
+                            return String.join(", ", sql.takeNotifications());
+                        } catch (QuorateException error) {
+                            return "ERROR " + error.code().sqlState();
+                        }
+                    });
         }
 
         void run(String statements) {

@@ -2,9 +2,12 @@ package io.quorate.tests.sim.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
+import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +108,38 @@ class SnapshotsTest {
                 .isEqualTo("ERROR 0A000");
         assertThat(reader.ask("SELECT (" + query.formatted("-1s") + ")")).isEqualTo("ERROR 0A000");
         assertThat(reader.ask("SELECT of.v FROM t AS of WHERE id = 1")).isEqualTo("12");
+    }
+
+    /// A region would compute its next commits after such a read, where no snapshot sees them yet.
+    @Test
+    void noReadLiesInTheFuture() {
+        long future = Long.parseLong(timestamp) + Timestamp.of(60_000, 0).value();
+        String identifier = snapshot.substring(0, 9) + "%016X".formatted(future);
+        for (String read :
+                List.of(
+                        "SELECT * FROM t AS OF SYSTEM TIME " + future,
+                        "BEGIN AS OF SYSTEM TIME '1 minute'; TABLE t",
+                        IMPORT.formatted("REPEATABLE READ", identifier) + "; TABLE t")) {
+            String answer = reader.ask(read);
+            reader.run("ROLLBACK");
+            assertThat(seesItsOwnCommit()).as(read).isTrue();
+            assertThat(answer).as(read).isEqualTo("ERROR 22023");
+        }
+
+        Cluster.Node node = database.cluster.node(Cluster.NODES.getFirst());
+        long soon =
+                Long.parseLong(writer.ask("SELECT txid_current()")) + Timestamp.of(500, 0).value();
+        ByteSlice behindAllTables = ByteSlice.utf8("~");
+        database.world.run(
+                node.env(),
+                () -> node.transactions().readAt(new Timestamp(soon)).get(behindAllTables));
+        assertThat(seesItsOwnCommit()).as("after a read that bypassed the check").isFalse();
+    }
+
+    private boolean seesItsOwnCommit() {
+        String written = writer.ask("UPDATE t SET v = v + 1 WHERE id = 2 RETURNING v");
+        assertThat(written).containsOnlyDigits();
+        return writer.ask("SELECT v FROM t WHERE id = 2").equals(written);
     }
 
     @Test
