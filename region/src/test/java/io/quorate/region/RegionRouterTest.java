@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
@@ -13,6 +14,7 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
@@ -23,6 +25,8 @@ import io.quorate.tso.api.Timestamp;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class RegionRouterTest {
     private static final NodeId NODE = new NodeId(1);
@@ -30,39 +34,77 @@ class RegionRouterTest {
     private static final Timestamp START = new Timestamp(2);
     private static final LockInfo LOCK =
             new LockInfo(KEY, LockKind.PESSIMISTIC, START, KEY, 1, START, START);
-    private static final RegionReply LOCKED =
-            new RegionReply.Prewritten(new KeyError.Locked(LOCK), Timestamp.ZERO, null);
+    private static final RegionDescriptor REGION =
+            new RegionDescriptor(
+                    new RegionId(2), new RegionEpoch(1, 1), KeyRange.ALL, List.of(NODE));
+    private static final RegionRequest ONE_PHASE = prewrite(true, CommitProtocol.TWO_PHASE);
+    private static final RegionRequest ASYNC = prewrite(false, CommitProtocol.ASYNC);
 
-    @Test
-    void aLockInTheWayDoesNotTellWhatBecomesOfAnUnansweredCommit() {
-        assertThat(commitAtOnce(LOCKED)).isInstanceOf(SendResult.Answered.class);
-        assertThat(commitAtOnce(new RegionError.Undetermined(), LOCKED))
-                .isInstanceOf(SendResult.Unknown.class);
+    /// Those that an earlier try need not meet, because it ran before them or arrives after they are gone.
+    static List<KeyError> passingRefusals() {
+        return List.of(
+                new KeyError.Locked(LOCK),
+                new KeyError.PessimisticLockNotFound(KEY),
+                new KeyError.AlreadyExists(KEY),
+                new KeyError.TooOld(START));
     }
 
-    private static SendResult commitAtOnce(RegionReply... replies) {
+    @ParameterizedTest
+    @MethodSource("passingRefusals")
+    void aRefusalDoesNotTellWhatBecomesOfAnUnansweredCommit(KeyError refusal) {
+        for (RegionRequest commit : List.of(ONE_PHASE, ASYNC)) {
+            assertThat(send(commit, refused(refusal))).isInstanceOf(SendResult.Answered.class);
+            assertThat(send(commit, new RegionError.Undetermined(), refused(refusal)))
+                    .isInstanceOf(SendResult.Unknown.class);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("passingRefusals")
+    void aPrewriteThatCommitsNothingIsRefusedWhateverAnEarlierTryDid(KeyError refusal) {
+        RegionRequest plain = prewrite(false, CommitProtocol.TWO_PHASE);
+        assertThat(send(plain, new RegionError.Undetermined(), refused(refusal)))
+                .isInstanceOf(SendResult.Answered.class);
+    }
+
+    @Test
+    void aLastingRefusalHoldsForAnUnansweredCommitToo() {
+        for (KeyError refusal :
+                List.of(
+                        new KeyError.WriteConflict(KEY, START, START),
+                        new KeyError.RolledBack(KEY))) {
+            assertThat(send(ONE_PHASE, new RegionError.Undetermined(), refused(refusal)))
+                    .isInstanceOf(SendResult.Answered.class);
+        }
+    }
+
+    private static RegionRequest prewrite(boolean onePhase, CommitProtocol protocol) {
+        RegionHeader header = new RegionHeader(REGION.id(), REGION.epoch());
+        return new RegionRequest.Prewrite(
+                header,
+                List.of(),
+                KEY,
+                START,
+                START,
+                1,
+                onePhase,
+                Timestamp.MAX,
+                protocol,
+                List.of());
+    }
+
+    private static RegionReply refused(KeyError error) {
+        return new RegionReply.Prewritten(error, Timestamp.ZERO, null);
+    }
+
+    private static SendResult send(RegionRequest request, RegionReply... replies) {
         try (SimWorld world = new SimWorld(1)) {
             world.machine(NODE).start();
             Env env = world.machine(NODE).env();
             RegionRouter router =
                     new RegionRouter(
                             env, new Replying(List.of(replies).iterator()), () -> List.of(NODE));
-            return world.call(
-                    env,
-                    () ->
-                            router.send(
-                                    KEY,
-                                    1_000_000_000L,
-                                    header ->
-                                            new RegionRequest.Prewrite(
-                                                    header,
-                                                    List.of(),
-                                                    KEY,
-                                                    START,
-                                                    START,
-                                                    1,
-                                                    true,
-                                                    Timestamp.MAX)));
+            return world.call(env, () -> router.send(KEY, 1_000_000_000L, _ -> request));
         }
     }
 
@@ -75,10 +117,7 @@ class RegionRouterTest {
 
         @Override
         public List<RegionLocation> locate(KeyRange range) {
-            RegionDescriptor region =
-                    new RegionDescriptor(
-                            new RegionId(2), new RegionEpoch(1, 1), KeyRange.ALL, List.of(NODE));
-            return List.of(new RegionLocation(region, NODE));
+            return List.of(new RegionLocation(REGION, NODE));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.region.testing;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.PlacementConfig;
@@ -22,12 +23,16 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.sim.SimWorld;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Region stores on three machines of a simulated world, over real Raft stores, with engines in memory
@@ -55,6 +60,7 @@ public final class RegionCluster implements AutoCloseable {
     private final Set<NodeId> rebuilt = new HashSet<>();
     private SplitConfig split = SplitConfig.STANDARD;
     private MergePolicy mergePolicy = MergePolicy.KEEP_MANUAL;
+    private @Nullable BiConsumer<NodeId, String> beforeEngineCall;
     private long nextId = 16_384;
     private NodeId directoryHost = NODES.getFirst();
 
@@ -106,6 +112,27 @@ public final class RegionCluster implements AutoCloseable {
         return this;
     }
 
+    /// Likewise. The hook gets the name of each method that a store calls on its engine, and may hold the caller up there.
+    public RegionCluster beforeEngineCalls(BiConsumer<NodeId, String> hook) {
+        beforeEngineCall = hook;
+        return this;
+    }
+
+    private static StorageEngine hooked(StorageEngine engine, Consumer<String> hook) {
+        return (StorageEngine)
+                Proxy.newProxyInstance(
+                        StorageEngine.class.getClassLoader(),
+                        new Class<?>[] {StorageEngine.class},
+                        (_, method, arguments) -> {
+                            hook.accept(method.getName());
+                            try {
+                                return method.invoke(engine, arguments);
+                            } catch (InvocationTargetException failure) {
+                                throw failure.getCause();
+                            }
+                        });
+    }
+
     private long allocateIds(int count) {
         nextId += count;
         return nextId - count;
@@ -135,6 +162,10 @@ public final class RegionCluster implements AutoCloseable {
             throw new AssertionError(id + " is not running");
         }
         return node;
+    }
+
+    public List<Node> running() {
+        return List.copyOf(nodes.values());
     }
 
     /// Takes the power of a machine away; what was not synced or flushed is gone.
@@ -262,6 +293,10 @@ public final class RegionCluster implements AutoCloseable {
         }
         RaftStore rafts = new RaftStore(env, raft);
         StorageEngine engine = new MemoryEngine(storage);
+        BiConsumer<NodeId, String> hook = beforeEngineCall;
+        if (hook != null) {
+            engine = hooked(engine, method -> hook.accept(env.node(), method));
+        }
         RegionStore store =
                 new RegionStore(env, rafts, engine, oracle, options, faults, ListRows::new);
         if (NODES.contains(env.node()) && !rebuilt.contains(env.node())) {
@@ -287,9 +322,16 @@ public final class RegionCluster implements AutoCloseable {
     /// Counts.
     public static final class CountingOracle implements TimestampOracle {
         private long last = Timestamp.of(1_000, 0).value();
+        private Promise<Boolean> available = Promise.completed(true);
+
+        /// Callers wait for their timestamps until then.
+        public void stallUntil(Promise<Boolean> end) {
+            available = end;
+        }
 
         @Override
         public Timestamp next() {
+            available.await();
             last += 2;
             return new Timestamp(last);
         }
