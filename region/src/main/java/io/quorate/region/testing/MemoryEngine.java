@@ -152,6 +152,9 @@ public final class MemoryEngine implements StorageEngine {
         private final @Nullable ByteSlice upper;
         private PersistentMap.@Nullable Entry at;
 
+        /// The entries after `at`, if the last move was [#next].
+        private PersistentMap.@Nullable Walk walk;
+
         MapCursor(
                 PersistentMap map,
                 ByteSlice lower,
@@ -175,7 +178,7 @@ public final class MemoryEngine implements StorageEngine {
 
         @Override
         public void seek(ByteSlice key) {
-            stand(map.ceiling(key.compareTo(lower) < 0 ? lower : key, false));
+            stand(map.ceiling(key.compareTo(lower) < 0 ? lower : key));
         }
 
         @Override
@@ -189,7 +192,7 @@ public final class MemoryEngine implements StorageEngine {
 
         @Override
         public void seekToFirst() {
-            stand(map.ceiling(lower, false));
+            stand(map.ceiling(lower));
         }
 
         @Override
@@ -199,7 +202,9 @@ public final class MemoryEngine implements StorageEngine {
 
         @Override
         public void next() {
-            stand(map.ceiling(key(), true));
+            PersistentMap.Walk onward = walk == null ? map.after(key()) : walk;
+            stand(onward.next());
+            walk = at == null ? null : onward;
         }
 
         @Override
@@ -229,8 +234,11 @@ public final class MemoryEngine implements StorageEngine {
                     entry != null
                             && entry.key().compareTo(lower) >= 0
                             && (upper == null || entry.key().compareTo(upper) < 0);
-            int hash = Objects.hash(lower, entry == null ? upper : entry.key());
-            gaveUp = isImpatient && Math.floorMod(hash, MOVES_PER_GIVING_UP) == 0;
+            if (isImpatient) {
+                int hash = Objects.hash(lower, entry == null ? upper : entry.key());
+                gaveUp = Math.floorMod(hash, MOVES_PER_GIVING_UP) == 0;
+            }
+            walk = null;
             at = inside && !gaveUp ? entry : null;
         }
     }

@@ -1,6 +1,7 @@
 package io.quorate.region.testing;
 
 import io.quorate.common.bytes.ByteSlice;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /// An ordered map that never changes: every change makes a new map, which shares all but a path of
@@ -42,13 +43,12 @@ final class PersistentMap {
         return get(key) == null ? this : new PersistentMap(remove(root, key));
     }
 
-    /// The first entry at or after the key; after it only, if `strict`.
-    @Nullable Entry ceiling(ByteSlice key, boolean strict) {
+    /// The first entry at or after the key.
+    @Nullable Entry ceiling(ByteSlice key) {
         Entry found = null;
         Entry at = root;
         while (at != null) {
-            int order = key.compareTo(at.key);
-            if (order < 0 || (order == 0 && !strict)) {
+            if (key.compareTo(at.key) <= 0) {
                 found = at;
                 at = at.left;
             } else {
@@ -72,6 +72,34 @@ final class PersistentMap {
             }
         }
         return found;
+    }
+
+    Walk after(ByteSlice key) {
+        Walk walk = new Walk();
+        Entry at = root;
+        while (at != null) {
+            if (key.compareTo(at.key) < 0) {
+                walk.ahead.push(at);
+                at = at.left;
+            } else {
+                at = at.right;
+            }
+        }
+        return walk;
+    }
+
+    /// Gives entries in order without comparing keys.
+    static final class Walk {
+        /// The entries that are still to come, each followed by its right subtree.
+        private final ArrayDeque<Entry> ahead = new ArrayDeque<>();
+
+        @Nullable Entry next() {
+            Entry next = ahead.poll();
+            for (Entry at = next == null ? null : next.right; at != null; at = at.left) {
+                ahead.push(at);
+            }
+            return next;
+        }
     }
 
     @Nullable Entry last() {

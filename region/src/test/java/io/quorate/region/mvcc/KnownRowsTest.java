@@ -216,7 +216,9 @@ class KnownRowsTest {
                             at,
                             0);
             List<String> found = read(known, range, at, random.nextInt(3));
-            assertThat(different(found, expected)).isEqualTo(different(expected, found));
+            if (!found.equals(expected)) {
+                assertThat(different(found, expected)).isEqualTo(different(expected, found));
+            }
         }
 
         /// What of some rows the others lack.
