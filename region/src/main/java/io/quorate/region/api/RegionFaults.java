@@ -1,12 +1,13 @@
 package io.quorate.region.api;
 
+import io.quorate.tso.api.Timestamp;
 import java.util.Set;
 
 /// Rules that can be switched off on purpose, to show in a test or a demonstration that the damage
 /// they prevent is real and is found. A cluster that means to keep its data uses [#NONE].
 ///
 /// @param skipLockCheck readers and prewrites do not look at locks
-/// @param disabled rules that order computed commit timestamps after reads
+/// @param disabled rules that order reads and commits
 public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
     public static final RegionFaults NONE = new RegionFaults(false);
 
@@ -17,7 +18,12 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         VALIDATION_RAISES_NEWEST_READ,
         NEW_LEADER_RAISES_NEWEST_READ,
         /// Readers wait for a one-phase commit or async prewrite that is not applied yet.
-        READ_WAITS_FOR_PREWRITE
+        READ_WAITS_FOR_PREWRITE,
+        /// A new leader takes no one-phase commit or async prewrite before it has raised the newest read.
+        COMPUTED_COMMIT_WAITS_FOR_NEWEST_READ,
+        FROZEN_REGION_REFUSES_READS,
+        /// Before it reads, or takes a timestamp for closed, a follower has applied what its leader had.
+        FOLLOWER_WAITS_FOR_READ_INDEX
     }
 
     public RegionFaults(boolean skipLockCheck) {
@@ -26,5 +32,10 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
 
     public boolean keeps(Rule rule) {
         return !disabled.contains(rule);
+    }
+
+    /// What a rule raises the newest read to: nothing where it is disabled.
+    public Timestamp raised(Timestamp read, Rule rule) {
+        return keeps(rule) ? read : Timestamp.ZERO;
     }
 }

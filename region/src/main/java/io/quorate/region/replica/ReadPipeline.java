@@ -99,13 +99,17 @@ final class ReadPipeline {
     long readIndex(RegionHeader header, KeyRange range, Timestamp read, Deadline deadline) {
         if (confirm(
                         header,
-                        raised(read, RegionFaults.Rule.FOLLOWER_READ_RAISES_NEWEST_READ),
+                        context.faults()
+                                .raised(read, RegionFaults.Rule.FOLLOWER_READ_RAISES_NEWEST_READ),
                         () -> guard.obstacle(range, read),
                         deadline)
                 != null) {
             return 0;
         }
-        long index = machine.appliedIndex();
+        long index =
+                context.faults().keeps(RegionFaults.Rule.FOLLOWER_WAITS_FOR_READ_INDEX)
+                        ? machine.appliedIndex()
+                        : 1;
         return routing.staleEpoch(header) == null ? index : 0;
     }
 
@@ -239,7 +243,10 @@ final class ReadPipeline {
         try (DeadSpans.Reader dead = register()) {
             return read(
                     request.header(),
-                    raised(request.commit(), RegionFaults.Rule.VALIDATION_RAISES_NEWEST_READ),
+                    context.faults()
+                            .raised(
+                                    request.commit(),
+                                    RegionFaults.Rule.VALIDATION_RAISES_NEWEST_READ),
                     () ->
                             guard.obstacle(all, request.commit()) == null
                                     ? null
@@ -265,11 +272,6 @@ final class ReadPipeline {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-    }
-
-    /// What a read raises the newest read timestamp to, which is its own unless a test disabled the rule.
-    private Timestamp raised(Timestamp read, RegionFaults.Rule rule) {
-        return context.faults().keeps(rule) ? read : Timestamp.ZERO;
     }
 
     /// Reads versions in what of the range lies in this region; its beginning must lie here.
@@ -386,7 +388,7 @@ final class ReadPipeline {
             Function<EngineSnapshot, RegionReply> answer) {
         return read(
                 header,
-                raised(read, RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
+                context.faults().raised(read, RegionFaults.Rule.LEADER_READ_RAISES_NEWEST_READ),
                 obstacle,
                 deadline,
                 snapshot -> {
@@ -433,7 +435,10 @@ final class ReadPipeline {
             Supplier<ReadGuard.@Nullable Publication> obstacle,
             Deadline deadline) {
         Env env = context.env();
-        RegionError stale = routing.staleEpoch(header);
+        RegionError stale =
+                context.faults().keeps(RegionFaults.Rule.FROZEN_REGION_REFUSES_READS)
+                        ? routing.staleEpoch(header)
+                        : routing.moved(header);
         if (stale != null) {
             return stale;
         }

@@ -255,7 +255,10 @@ final class WritePipeline {
             if (reign == null) {
                 return routing.notLeading();
             }
-            if (computesCommit && !reign.isSynced()) {
+            if (computesCommit
+                    && !reign.isSynced()
+                    && context.faults()
+                            .keeps(RegionFaults.Rule.COMPUTED_COMMIT_WAITS_FOR_NEWEST_READ)) {
                 return new RegionError.ServerBusy("the new leader has no timestamp yet");
             }
             return routing.outside(keys);

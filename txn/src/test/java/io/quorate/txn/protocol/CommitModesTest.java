@@ -311,13 +311,17 @@ class CommitModesTest {
     }
 
     private static void disturb(ProtocolWorld world, SimRandom random, String key) {
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> world.moveLeader(key);
             case 1 -> world.split(key.startsWith("m") ? key : "n" + key);
             case 2 -> {
                 NodeId leader = world.stores.leaderOf(key(key));
                 world.stores.losePower(leader);
                 world.stores.restart(leader);
+            }
+            case 3 -> {
+                world.merge("m");
+                world.split("m");
             }
             default -> {}
         }

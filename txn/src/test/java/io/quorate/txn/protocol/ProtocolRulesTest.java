@@ -4,11 +4,15 @@ import static io.quorate.txn.protocol.ProtocolWorld.AUTOCOMMIT;
 import static io.quorate.txn.protocol.ProtocolWorld.SERIALIZABLE;
 import static io.quorate.txn.protocol.ProtocolWorld.SNAPSHOT;
 import static io.quorate.txn.protocol.ProtocolWorld.key;
+import static io.quorate.txn.protocol.Scenarios.readAndWrite;
+import static io.quorate.txn.protocol.Scenarios.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionFaults.Rule;
 import io.quorate.region.api.RegionReply;
@@ -16,12 +20,11 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionRequest.CheckSecondaryLocks;
 import io.quorate.region.api.RegionRequest.CheckTxnStatus;
 import io.quorate.region.api.RegionRequest.Commit;
+import io.quorate.region.api.RegionRequest.PessimisticLock;
 import io.quorate.region.api.RegionRequest.Prewrite;
 import io.quorate.region.api.RegionRequest.Validate;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.TxnStatus;
-import io.quorate.region.testing.RegionCluster;
-import io.quorate.sim.DiskSpeed;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -35,25 +38,31 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each rule that serializability rests on, in a scenario that is aimed at it: no anomaly with the rule, and one without.
-/// A rule is switched off by altering requests or answers, or by [RegionFaults] where it is internal to a region.
+/// A rule is switched off by altering requests or answers. [RegionRulesTest] has those that are internal to a region.
 class ProtocolRulesTest {
     private static final SendResult VALID =
             new SendResult.Answered(new RegionReply.Validated(null, null));
     private static final Tap NO_VALIDATION =
             (request, onward) -> request instanceof Validate ? VALID : onward.apply(request);
 
-    /// Returns whether it saw an anomaly.
-    private interface Scenario {
-        boolean run(ProtocolWorld world, Tap breach);
-    }
+    /// The asker takes the transaction for pushed past its timestamp, and nothing is pushed.
+    private static final Tap PUSH_IS_FORGOTTEN =
+            (request, onward) ->
+                    request instanceof CheckTxnStatus
+                            ? new SendResult.Answered(
+                                    new RegionReply.Status(null, new TxnStatus.Missing()))
+                            : onward.apply(request);
 
     @Test
     void spansIncludeTheirGaps() {
@@ -67,6 +76,58 @@ class ProtocolRulesTest {
                     Session one = gateway.begin(SERIALIZABLE, countAndInsert("a1"));
                     Session other = gateway.begin(SERIALIZABLE, countAndInsert("a2"));
                     return one.commits() && other.commits();
+                });
+    }
+
+    @Test
+    void aReadOfAnAbsentKeyIsValidated() {
+        assertNeeded(
+                NO_VALIDATION,
+                (world, breach) -> {
+                    Gateway gateway = tapped(world, breach);
+                    Session one = gateway.begin(SERIALIZABLE, readAndWrite("m1", "a1"));
+                    Session other = gateway.begin(SERIALIZABLE, readAndWrite("a1", "m1"));
+                    return one.commits() && other.commits();
+                });
+    }
+
+    @Test
+    void readsPastTheBudgetAreWidenedAndNotDropped() {
+        List<String> keys =
+                IntStream.range(0, 1_100)
+                        .mapToObj(i -> "m%04d".formatted(i) + "x".repeat(2_000))
+                        .toList();
+        Tap widenedAreDropped =
+                (request, onward) -> {
+                    if (!(request instanceof Validate validate)) {
+                        return onward.apply(request);
+                    }
+                    List<KeyRange> points =
+                            validate.spans().stream()
+                                    .filter(span -> span.start().successor().equals(span.end()))
+                                    .toList();
+                    return points.isEmpty()
+                            ? VALID
+                            : onward.apply(Tap.with(request, "spans", points));
+                };
+        assertNeeded(
+                widenedAreDropped,
+                (world, breach) -> {
+                    Session reader =
+                            tapped(world, breach)
+                                    .begin(
+                                            SERIALIZABLE,
+                                            transaction -> {
+                                                transaction.getAll(
+                                                        keys.stream()
+                                                                .map(ProtocolWorld::key)
+                                                                .toList());
+                                                transaction.put(key("a0"), key("1"));
+                                            });
+                    return world.observer
+                                    .begin(SERIALIZABLE, readAndWrite("a0", keys.get(5)))
+                                    .commits()
+                            && reader.commits();
                 });
     }
 
@@ -92,13 +153,8 @@ class ProtocolRulesTest {
 
     @Test
     void aCommitObeysAPush() {
-        Tap pushIsForgotten =
-                (request, onward) ->
-                        request instanceof CheckTxnStatus
-                                ? new SendResult.Answered(
-                                        new RegionReply.Status(null, new TxnStatus.Missing()))
-                                : onward.apply(request);
-        assertNeeded(pushIsForgotten, (world, breach) -> skewBeforeCommit(world, Tap.NONE, breach));
+        assertNeeded(
+                PUSH_IS_FORGOTTEN, (world, breach) -> skewBeforeCommit(world, Tap.NONE, breach));
     }
 
     @Test
@@ -124,6 +180,27 @@ class ProtocolRulesTest {
                             : sent;
                 };
         assertNeeded(blind, (world, breach) -> skewBeforeCommit(world, Tap.NONE, breach));
+    }
+
+    @Test
+    void validationResolvesAnAsyncLockAndDoesNotPushIt() {
+        Tap commitIsLost =
+                (request, onward) ->
+                        request instanceof Commit
+                                ? new Promise<SendResult>().await()
+                                : onward.apply(request);
+        assertNeeded(
+                PUSH_IS_FORGOTTEN,
+                (world, breach) -> {
+                    Session reader =
+                            tapped(world, breach).begin(SERIALIZABLE, readAndWrite("m0", "a0"));
+                    assertThat(
+                                    tapped(world, commitIsLost)
+                                            .begin(AUTOCOMMIT, write("m0", "t0"))
+                                            .commits())
+                            .isTrue();
+                    return reader.commits();
+                });
     }
 
     @Test
@@ -154,6 +231,26 @@ class ProtocolRulesTest {
                                                     .andThen(transaction ->
                                                             transaction.put(key("m0"), key("1"))));
                     return world.observer.begin(options, readAndWrite("m0", "a0")).commits()
+                            && other.commits();
+                });
+    }
+
+    @Test
+    void aWriteThatIsRolledBackCoversNoRead() {
+        assertNeeded(
+                NO_VALIDATION,
+                (world, breach) -> {
+                    Session other =
+                            tapped(world, breach)
+                                    .begin(
+                                            SERIALIZABLE,
+                                            transaction -> {
+                                                readAndWrite("a0", "m0").accept(transaction);
+                                                int savepoint = transaction.savepoint();
+                                                transaction.put(key("a0"), key("1"));
+                                                transaction.rollbackTo(savepoint);
+                                            });
+                    return world.observer.begin(SERIALIZABLE, readAndWrite("m0", "a0")).commits()
                             && other.commits();
                 });
     }
@@ -196,20 +293,37 @@ class ProtocolRulesTest {
                 (world, breach) -> {
                     Session stale =
                             tapped(world, breach).begin(SERIALIZABLE, readAndWrite("m0", "a0"));
-                    assertThat(
-                                    world.observer
-                                            .begin(
-                                                    AUTOCOMMIT,
-                                                    transaction -> transaction.delete(key("m0")))
-                                            .commits())
-                            .isTrue();
-                    safePoint[0] = world.stores.oracle().next();
-                    world.send(
-                            "m", header -> new RegionRequest.Collect(header, safePoint[0], true));
-                    world.sleep(2_000);
-                    assertThat(world.stores.counted("quorate_region_swept_versions_total"))
-                            .isPositive();
+                    safePoint[0] = deleteAndCollect(world, "m0");
                     return stale.commits();
+                });
+    }
+
+    @Test
+    void aPrewriteChecksTheSafePoint() {
+        Timestamp[] safePoint = {Timestamp.ZERO};
+        assertNeeded(
+                Tap.setting(Prewrite.class, "start", _ -> safePoint[0]),
+                (world, breach) -> {
+                    Session stale =
+                            tapped(world, breach).begin(SERIALIZABLE, readAndWrite("m0", "m0"));
+                    safePoint[0] = deleteAndCollect(world, "m0");
+                    return stale.commits();
+                });
+    }
+
+    @Test
+    void aLockRequestChecksTheSafePoint() {
+        Timestamp[] safePoint = {Timestamp.ZERO};
+        assertNeeded(
+                Tap.setting(PessimisticLock.class, "start", _ -> safePoint[0]),
+                (world, breach) -> {
+                    Session stale =
+                            tapped(world, breach)
+                                    .begin(SNAPSHOT, transaction -> transaction.get(key("m0")));
+                    safePoint[0] = deleteAndCollect(world, "m0");
+                    String outcome = stale.run(lock("m0", RowLock.UPDATE));
+                    assertThat(outcome).isIn("ok", "40001");
+                    return outcome.equals("ok");
                 });
     }
 
@@ -244,6 +358,60 @@ class ProtocolRulesTest {
                 });
     }
 
+    @Test
+    void aStrongerLockChecksTheLostWeakerOne() {
+        TransactionOptions readCommitted =
+                new TransactionOptions(
+                        Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
+        assertNeeded(
+                Tap.setting(PessimisticLock.class, "upgraded", _ -> null),
+                (world, breach) -> {
+                    world.awaitLocksInMemory();
+                    Session holder =
+                            tapped(world, breach).begin(readCommitted, lock("a0", RowLock.SHARE));
+                    world.stores.losePower(world.stores.leaderOf(key("a0")));
+                    world.observer.put("a0", "2");
+                    String outcome =
+                            holder.run(lock("a0", RowLock.UPDATE).andThen(write("a0", "m0")));
+                    assertThat(outcome).isIn("ok", "40001");
+                    return outcome.equals("ok") && holder.commits();
+                });
+    }
+
+    @Test
+    void aComputedCommitDoesNotRaiseTheNewestRead() {
+        Tap raising =
+                (request, onward) -> {
+                    SendResult sent = onward.apply(request);
+                    if (request instanceof Prewrite prewrite
+                            && sent instanceof SendResult.Answered(RegionReply.Prewritten done)) {
+                        var _ =
+                                onward.apply(
+                                        new RegionRequest.Get(
+                                                prewrite.header(),
+                                                List.of(prewrite.primary()),
+                                                1,
+                                                done.committedAt(),
+                                                List.of(),
+                                                List.of()));
+                    }
+                    return sent;
+                };
+        assertNeeded(
+                raising,
+                (world, breach) -> {
+                    world.stopClock();
+                    Gateway gateway = tapped(world, breach);
+                    List<Session> writers =
+                            Stream.of("a1", "a2", "a3")
+                                    .map(each -> gateway.begin(AUTOCOMMIT, write(each, each)))
+                                    .toList();
+                    world.observer.read("a0");
+                    assertThat(writers).allMatch(Session::commits);
+                    return world.observer.read("a1", "a2", "a3").contains("-");
+                });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"a1", "t1"})
     void aComputedCommitLiesAfterAFreshTimestamp(String second) {
@@ -273,59 +441,29 @@ class ProtocolRulesTest {
     }
 
     @Test
-    void aReadOnTheLeaderRaisesTheNewestRead() {
+    void aYoungerValidatorDoesNotPushAnOlderOne() {
+        Tap pushing =
+                (request, onward) -> {
+                    SendResult sent = onward.apply(request);
+                    if (sent
+                            instanceof
+                            SendResult.Answered(
+                                    RegionReply.Validated(KeyError.Locked(LockInfo lock), _))) {
+                        LockInfo plain = Tap.with(lock, "protocol", CommitProtocol.TWO_PHASE);
+                        return new SendResult.Answered(
+                                new RegionReply.Validated(new KeyError.Locked(plain), null));
+                    }
+                    return sent;
+                };
         assertNeeded(
-                Rule.LEADER_READ_RAISES_NEWEST_READ,
-                (world, _) -> rereadDiffers(world, world.observer, () -> {}));
-    }
-
-    @Test
-    void aReadOnAFollowerRaisesTheNewestRead() {
-        Scenario scenario = (world, _) -> rereadDiffers(world, world.followerOf("m0"), () -> {});
-        assertThat(hasAnomaly(Set.of(), Tap.NONE, scenario)).isFalse();
-        assertThat(hasAnomaly(Set.of(Rule.FOLLOWER_READ_RAISES_NEWEST_READ), Tap.NONE, scenario))
-                .isTrue();
-    }
-
-    @Test
-    void aNewLeaderRaisesTheNewestRead() {
-        assertNeeded(
-                Rule.NEW_LEADER_RAISES_NEWEST_READ,
-                (world, _) -> rereadDiffers(world, world.observer, () -> world.moveLeader("m0")));
-    }
-
-    @Test
-    void aValidationRaisesTheNewestRead() {
-        assertNeeded(
-                Rule.VALIDATION_RAISES_NEWEST_READ,
-                (world, _) -> {
-                    Session reader = world.observer.begin(SERIALIZABLE, readAndWrite("m0", "a0"));
-                    Session overwriter = world.observer.begin(AUTOCOMMIT, write("m0", "t0"));
-                    Timestamp readerCommit = (Timestamp) reader.commit();
-                    return ((Timestamp) overwriter.commit()).isBefore(readerCommit);
-                });
-    }
-
-    @Test
-    void aReadWaitsForAPrewriteThatIsNotAppliedYet() {
-        assertNeeded(
-                Rule.READ_WAITS_FOR_PREWRITE,
-                (world, _) -> {
-                    RegionCluster.NODES.forEach(node ->
-                            world.world
-                                    .machine(node)
-                                    .diskSpeed(
-                                            new DiskSpeed(
-                                                    30 * ProtocolWorld.MILLI,
-                                                    30 * ProtocolWorld.MILLI,
-                                                    0)));
-                    Promise<Object> commit =
-                            world.observer.begin(AUTOCOMMIT, write("m0", "t0")).startCommit();
-                    world.sleep(10);
-                    Session reader = world.observer.begin(SNAPSHOT, _ -> {});
-                    String first = reader.get("m0");
-                    commit.await();
-                    return !reader.get("m0").equals(first);
+                pushing,
+                (world, breach) -> {
+                    Gateway gateway = world.gateway();
+                    Session older = gateway.begin(SERIALIZABLE, readAndWrite("m0", "a0"));
+                    Session younger =
+                            tapped(world, breach).begin(SERIALIZABLE, readAndWrite("a0", "m0"));
+                    gateway.tap = Tap.before(Commit.class::isInstance, younger::commits);
+                    return !older.commits();
                 });
     }
 
@@ -390,15 +528,22 @@ class ProtocolRulesTest {
         return readers.getFirst().get(late).equals("1");
     }
 
-    /// A writer that began before a reader commits between two of its reads.
-    private static boolean rereadDiffers(ProtocolWorld world, Gateway gateway, Runnable between) {
-        Session writer = world.observer.begin(AUTOCOMMIT, write("m0", "t0"));
-        Session reader = gateway.begin(SNAPSHOT, transaction -> transaction.setFollowerReads(true));
-        String first = reader.get("m0");
-        between.run();
-        assertThat(writer.commits()).isTrue();
-        world.sleep(20);
-        return !reader.get("m0").equals(first);
+    /// Leaves no trace of the key, not even of its deletion. Returns the safe point.
+    private static Timestamp deleteAndCollect(ProtocolWorld world, String key) {
+        assertThat(
+                        world.observer
+                                .begin(AUTOCOMMIT, transaction -> transaction.delete(key(key)))
+                                .commits())
+                .isTrue();
+        Timestamp safePoint = world.stores.oracle().next();
+        world.send(key, header -> new RegionRequest.Collect(header, safePoint, true));
+        world.sleep(2_000);
+        assertThat(world.stores.counted("quorate_region_swept_versions_total")).isPositive();
+        return safePoint;
+    }
+
+    private static Consumer<Transaction> lock(String key, RowLock mode) {
+        return transaction -> transaction.lock(List.of(key(key)), mode, WaitPolicy.WAIT);
     }
 
     private static Consumer<Transaction> lockAndRelease(String key) {
@@ -407,18 +552,6 @@ class ProtocolRulesTest {
             transaction.lock(List.of(key(key)), RowLock.UPDATE, WaitPolicy.WAIT);
             transaction.rollbackTo(savepoint);
         };
-    }
-
-    private static Consumer<Transaction> readAndWrite(String read, String written) {
-        return transaction -> {
-            transaction.get(key(read));
-            transaction.put(key(written), key("1"));
-        };
-    }
-
-    private static Consumer<Transaction> write(String first, String second) {
-        return transaction ->
-                List.of(first, second).forEach(each -> transaction.put(key(each), key("1")));
     }
 
     private static Consumer<Transaction> countAndInsert(String inserted) {
@@ -442,27 +575,13 @@ class ProtocolRulesTest {
     }
 
     /// Closed timestamps count as follower reads, and would hide the other rules at times.
-    private static void assertNeeded(Tap breach, Scenario scenario) {
+    private static void assertNeeded(Tap breach, BiPredicate<ProtocolWorld, Tap> scenario) {
         Set<Rule> quiet = Set.of(Rule.FOLLOWER_READ_RAISES_NEWEST_READ);
-        assertThat(hasAnomaly(quiet, Tap.NONE, scenario)).as("anomaly with the rule").isFalse();
-        assertThat(hasAnomaly(quiet, breach, scenario)).as("anomaly without it").isTrue();
-    }
-
-    private static void assertNeeded(Rule rule, Scenario scenario) {
-        Rule quiet = Rule.FOLLOWER_READ_RAISES_NEWEST_READ;
-        assertThat(hasAnomaly(Set.of(quiet), Tap.NONE, scenario))
+        assertThat(Scenarios.hasAnomaly(quiet, world -> scenario.test(world, Tap.NONE)))
                 .as("anomaly with the rule")
                 .isFalse();
-        assertThat(hasAnomaly(Set.of(quiet, rule), Tap.NONE, scenario))
+        assertThat(Scenarios.hasAnomaly(quiet, world -> scenario.test(world, breach)))
                 .as("anomaly without it")
                 .isTrue();
-    }
-
-    private static boolean hasAnomaly(Set<Rule> disabled, Tap breach, Scenario scenario) {
-        try (ProtocolWorld world = new ProtocolWorld(1, disabled)) {
-            AtomicBoolean found = new AtomicBoolean();
-            world.run(() -> found.set(scenario.run(world, breach)));
-            return found.get();
-        }
     }
 }

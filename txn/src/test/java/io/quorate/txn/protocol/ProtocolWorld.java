@@ -8,7 +8,9 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.RegionRouter;
+import io.quorate.region.RegionStore;
 import io.quorate.region.RegionStoreOptions;
+import io.quorate.region.SplitConfig;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient;
@@ -20,6 +22,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -31,6 +34,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +42,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Three stores with regions that begin at "", "m" and "t", and coordinators on machines of their own. Coordinators are
 /// used from the world's own thread, inside [#run].
@@ -51,6 +56,9 @@ final class ProtocolWorld implements AutoCloseable {
     static final TransactionOptions AUTOCOMMIT =
             new TransactionOptions(Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, true, 0);
 
+    private static final SplitConfig MERGING_SOON =
+            new SplitConfig(96L << 20, 0, 500 * MILLI, 500 * MILLI);
+    private static final long MERGE_MILLIS_MAX = 30_000;
     private static final NodeId FIRST_GATEWAY = new NodeId(10);
     private static final RegionHeader ANY =
             new RegionHeader(new RegionId(2), new RegionEpoch(0, 0));
@@ -63,6 +71,12 @@ final class ProtocolWorld implements AutoCloseable {
 
     private int nextGateway = FIRST_GATEWAY.value();
     private long nextRegion = 100;
+    private boolean isClockStopped;
+
+    /// The one boundary that a merge may remove.
+    private @Nullable ByteSlice merging;
+
+    private @Nullable NodeId notApplying;
 
     ProtocolWorld(long seed) {
         this(seed, Set.of());
@@ -75,6 +89,13 @@ final class ProtocolWorld implements AutoCloseable {
                         new RegionStoreOptions(
                                 5_000 * MILLI, 60_000 * MILLI, 64L << 20, 1, 1 << 20, 1, 2 << 20),
                         new RegionFaults(false, disabled));
+        stores.splitting(MERGING_SOON)
+                .merging((_, right, _) -> right.start().equals(merging))
+                .beforeEngineCalls((node, method) -> {
+                    if (node.equals(notApplying) && method.equals("write")) {
+                        new Promise<Boolean>().await();
+                    }
+                });
         world = stores.world();
         world.env()
                 .tasks()
@@ -83,7 +104,7 @@ final class ProtocolWorld implements AutoCloseable {
                         () -> {
                             while (true) {
                                 sleep(20);
-                                stores.oracle().advance(20);
+                                stores.oracle().advance(isClockStopped ? 0 : 20);
                             }
                         });
         stores.awaitLeader(key("a"));
@@ -124,8 +145,52 @@ final class ProtocolWorld implements AutoCloseable {
 
     /// One on a store that does not lead the region of a key.
     Gateway followerOf(String key) {
-        RegionCluster.Node node = stores.node(another(stores.leaderOf(key(key))));
+        RegionCluster.Node node = stores.node(followerNodeOf(key));
         return new Gateway(node.env(), node.router(), WriteMemory.ofHeap());
+    }
+
+    NodeId followerNodeOf(String key) {
+        return another(stores.leaderOf(key(key)));
+    }
+
+    /// The store goes on logging and voting, but applies nothing any more.
+    void stopApplying(NodeId node) {
+        notApplying = node;
+    }
+
+    /// From now on each timestamp directly follows the one before.
+    void stopClock() {
+        isClockStopped = true;
+    }
+
+    /// Those who ask for a timestamp in the next so many milliseconds wait until these are over.
+    void stallOracle(long millis) {
+        Promise<Boolean> over = new Promise<>();
+        stores.oracle().stallUntil(over);
+        world.after(Duration.ofMillis(millis), () -> over.complete(true));
+    }
+
+    /// Returns within a millisecond after the leader of the left region has removed the boundary.
+    void merge(String at) {
+        merging = key(at);
+        for (long waited = 0; !isLedAcross(key(at)); waited++) {
+            assertThat(waited).as("milliseconds for a merge").isLessThan(MERGE_MILLIS_MAX);
+            sleep(1);
+        }
+        merging = null;
+    }
+
+    private boolean isLedAcross(ByteSlice boundary) {
+        KeyRange first = new KeyRange(boundary, boundary.successor());
+        return stores.running().stream()
+                .anyMatch(node ->
+                        node.store().locate(first).stream()
+                                .anyMatch(found ->
+                                        node.env().node().equals(found.leader())
+                                                && !found.region()
+                                                        .range()
+                                                        .start()
+                                                        .equals(boundary)));
     }
 
     void split(String at) {
@@ -154,6 +219,14 @@ final class ProtocolWorld implements AutoCloseable {
     /// Sends what another coordinator made.
     SendResult deliver(ByteSlice key, RegionRequest request) {
         return send(key.toUtf8(), header -> Tap.with(request, "header", header));
+    }
+
+    /// Hands a request to one store's replica of the region of a key.
+    RegionReply handleAt(NodeId node, String key, RegionRequest request) {
+        RegionStore store = stores.node(node).store();
+        RegionDescriptor region = store.locate(KeyRange.prefix(key(key))).getFirst().region();
+        return store.handle(
+                Tap.with(request, "header", new RegionHeader(region.id(), region.epoch())));
     }
 
     List<LockInfo> locks() {
@@ -236,6 +309,11 @@ final class ProtocolWorld implements AutoCloseable {
             return session;
         }
 
+        /// Begins a transaction at the closed timestamp of this node's store.
+        Session beginStale() {
+            return new Session(this, transactions.beginStale(Long.MAX_VALUE).transaction());
+        }
+
         /// Commits keys and their values.
         void put(String... pairs) {
             Session session =
@@ -282,6 +360,11 @@ final class ProtocolWorld implements AutoCloseable {
                     long timeoutNanos,
                     Function<RegionHeader, RegionRequest> request) {
                 return router.readNearby(key, timeoutNanos, request);
+            }
+
+            @Override
+            public @Nullable StaleSnapshot staleSnapshot() {
+                return router.staleSnapshot();
             }
 
             @Override
