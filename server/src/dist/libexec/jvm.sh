@@ -35,7 +35,8 @@ configure_jvm() {
   runtime="$(find_java java)" || fail "no Java 25 or later found in JAVA_HOME, on the PATH or in the usual" \
     "directories. Install one (Temurin 25, for example) and set JAVA_HOME."
   jvm=("$runtime/bin/java" -Xss8m -XX:+ExitOnOutOfMemoryError
-    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
+    --add-opens=java.base/java.lang=ALL-UNNAMED) # the server and the simulator schedule virtual threads themselves
 
   # Page faults lengthen GC pauses: use huge pages where Linux has them, and pre-touch a heap of fixed size.
   if [ -e /sys/kernel/mm/transparent_hugepage/enabled ]; then

@@ -4,9 +4,8 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.pgwire.codec.FrontendDecoder;
@@ -16,13 +15,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Listens for PostgreSQL clients and gives each a session of one SQL engine.
 public final class PgServer implements AutoCloseable {
-    private static final int EVENT_LOOPS = 1;
     private static final int BACKLOG = 256;
 
     /// How long all connections together may take to end.
@@ -35,8 +32,8 @@ public final class PgServer implements AutoCloseable {
     private final @Nullable ClientTls tls;
     private final CancelKeys cancelKeys = new CancelKeys();
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(EVENT_LOOPS, NioIoHandler.newFactory());
+    private final EventLoops loops;
+    private final ChannelGroup channels;
     private final LongAdder accepted;
     private final Channel listener;
     private volatile CommitFaults faults = CommitFaults.NONE;
@@ -67,9 +64,11 @@ public final class PgServer implements AutoCloseable {
         gate = new StartupGate(limits.connectionsMax(), loginTimeout);
         accepted = env.metrics().counter("quorate_pgwire_connections_total");
         env.metrics().gauge("quorate_pgwire_connections_open", connections::size);
+        loops = new EventLoops(env.tasks().scheduler());
+        channels = new DefaultChannelGroup(loops.group().next());
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
-                        .group(loops)
+                        .group(loops.group())
                         .channelFactory(ClientChannel.Listener::new)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
@@ -83,8 +82,9 @@ public final class PgServer implements AutoCloseable {
                                 });
         try {
             listener = bootstrap.bind(address).syncUninterruptibly().channel();
-        } catch (RuntimeException | Error e) {
-            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        } catch (Throwable e) {
+            // Netty throws the checked BindException without declaring it.
+            loops.close();
             throw e;
         }
     }
@@ -108,15 +108,20 @@ public final class PgServer implements AutoCloseable {
     /// Stops accepting, tells every client that the server shuts down, and ends the loops.
     @Override
     public void close() {
+        if (loops.isClosed()) {
+            return;
+        }
         listener.close().syncUninterruptibly();
         connections.forEach(PgConnection::disconnect);
         long deadline = env.clock().nanos() + CLOSE_NANOS;
         connections.forEach(connection -> connection.awaitEnd(deadline - env.clock().nanos()));
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        channels.close().awaitUninterruptibly();
+        loops.close();
     }
 
     private void accept(ClientChannel channel) {
         accepted.increment();
+        channels.add(channel);
         InputMemory input = new InputMemory(heap);
         ConnectionIo io = new ConnectionIo(env, channel, input, heap.clients());
         FrontendDecoder decoder = new FrontendDecoder(input);

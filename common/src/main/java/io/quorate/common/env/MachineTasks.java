@@ -1,11 +1,13 @@
 package io.quorate.common.env;
 
 import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.scheduler.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,17 +25,35 @@ public final class MachineTasks implements Tasks {
 
     private final LongWaits longWaits = new LongWaits();
     private final Turns turns;
+    private final @Nullable Scheduler scheduler;
     private final Consumer<Throwable> halt;
 
     /// `halt` is told of a broken invariant that ended a thread.
     public MachineTasks(Turns turns, Consumer<Throwable> halt) {
         this.turns = turns;
+        scheduler = turns.scheduler();
         this.halt = halt;
     }
 
     @Override
     public Task start(String name, Runnable body) {
-        return new JvmTask(Thread.ofVirtual().name(name).start(() -> run(name, body)));
+        Runnable guarded = () -> run(name, body);
+        return new JvmTask(
+                scheduler == null
+                        ? Thread.ofVirtual().name(name).start(guarded)
+                        : scheduler.start(name, guarded));
+    }
+
+    @Override
+    public Task startUrgentLoop(String name, Runnable body) {
+        return scheduler == null
+                ? startLoop(name, body)
+                : new JvmTask(scheduler.startUrgent(name, () -> run(name, body)));
+    }
+
+    @Override
+    public @Nullable Scheduler scheduler() {
+        return scheduler;
     }
 
     @Override
@@ -62,6 +82,9 @@ public final class MachineTasks implements Tasks {
     @Override
     public void parkNanos(long nanos) {
         turns.end();
+        if (scheduler != null && nanos < FOREVER_NANOS && scheduler.parkIfUrgent(nanos)) {
+            return;
+        }
         if (nanos >= FOREVER_NANOS) {
             // A time limit costs a virtual thread a timer, and another thread a waking up for it.
             LockSupport.park();

@@ -1,6 +1,8 @@
 package io.quorate.common.env;
 
+import io.quorate.common.env.scheduler.Scheduler;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Threads and waiting. Two kinds: virtual threads for straight-line code that may block, and a few
 /// platform threads for loops. Code of Quorate never calls a timed wait of the JDK: it waits with
@@ -14,6 +16,17 @@ public interface Tasks {
 
     /// Starts a platform thread for a loop that lives as long as its owner.
     Task startLoop(String name, Runnable body);
+
+    /// Starts a thread for a loop that lives as long as its owner, takes microseconds per message and seldom blocks. It
+    /// runs ahead of ordinary virtual threads.
+    default Task startUrgentLoop(String name, Runnable body) {
+        return startLoop(name, body);
+    }
+
+    /// The scheduler of these threads, which network servers share; null if that is the JVM's, or a simulation.
+    default @Nullable Scheduler scheduler() {
+        return null;
+    }
 
     /// Runs one round of a background loop on the calling thread, and returns whether it succeeded. In production a
     /// failure other than a broken invariant is logged, so that the loop goes on. A simulation lets it fail the run.

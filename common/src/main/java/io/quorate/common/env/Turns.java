@@ -1,5 +1,6 @@
 package io.quorate.common.env;
 
+import io.quorate.common.env.scheduler.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -34,6 +35,8 @@ public final class Turns {
     /// Not with one processor, which has to bring what is looked for.
     private final boolean mayLookOut;
 
+    private final @Nullable Scheduler scheduler;
+
     /// Who looked out last.
     private volatile @Nullable Thread lookout;
 
@@ -49,10 +52,11 @@ public final class Turns {
     }
 
     public Turns(int seatCount) {
-        this(seatCount, true);
+        this(seatCount, true, null);
     }
 
-    private Turns(int seatCount, boolean mayLookOut) {
+    private Turns(int seatCount, boolean mayLookOut, @Nullable Scheduler scheduler) {
+        this.scheduler = scheduler;
         seats = new @Nullable Seat[seatCount];
         this.mayLookOut = mayLookOut;
     }
@@ -61,7 +65,23 @@ public final class Turns {
     public static Turns ofThisProcess() {
         int processors = Runtime.getRuntime().availableProcessors();
         int carriers = Integer.getInteger(CARRIERS, processors);
-        return new Turns(Math.max(1, carriers / 2), processors > 1);
+        return new Turns(Math.max(1, carriers / 2), processors > 1, null);
+    }
+
+    /// As [#ofThisProcess], with a [Scheduler] where the JVM allows one.
+    public static Turns withScheduler() {
+        int processors = Runtime.getRuntime().availableProcessors();
+        int carriers = Math.max(1, Integer.getInteger(CARRIERS, 2 * processors));
+        Scheduler scheduler = Scheduler.create(processors, carriers);
+        // A thread that spins would keep its carrier from polling for what it waits for.
+        return scheduler == null
+                ? ofThisProcess()
+                : new Turns(Math.max(1, carriers / 2), false, scheduler);
+    }
+
+    /// Null where the JVM schedules virtual threads.
+    public @Nullable Scheduler scheduler() {
+        return scheduler;
     }
 
     /// Has the JVM make two carriers for each processor: one half may compute, and calls of RocksDB and of the
@@ -75,13 +95,24 @@ public final class Turns {
     }
 
     /// Ends the turn of the calling virtual thread, and returns when its next one begins.
+    @SuppressWarnings(
+            "ThreadPriorityCheck") // a virtual thread that yields goes to the back of the queue
     void next() {
         Thread self = Thread.currentThread();
+        // A first turn may have ended only because the kernel preempted the carrier.
+        boolean isComputing = seatOf(self) >= 0;
         end();
         // Where there is one carrier only, others wait for this very one.
-        LockSupport.parkNanos(1);
+        if (scheduler == null) {
+            LockSupport.parkNanos(1);
+        } else {
+            Thread.yield();
+        }
         for (int place = placeOf(self); place > 0; place = placeOf(self)) {
             LockSupport.parkNanos(place * LOOK_NANOS);
+        }
+        if (scheduler != null && isComputing) {
+            scheduler.beginLongTask();
         }
     }
 
@@ -108,12 +139,15 @@ public final class Turns {
     /// Looks for something until it has come, `nanos` have passed, or another thread wants to look out. Does
     /// nothing where several do: then the processors have something better to do.
     void lookOut(BooleanSupplier hasCome, long nanos) {
+        if (!mayLookOut) {
+            return;
+        }
         Thread self = Thread.currentThread();
         if (lookout != self) {
             lookout = self;
             timesAlone = 0;
         }
-        if (!mayLookOut || timesAlone < TIMES_ALONE) {
+        if (timesAlone < TIMES_ALONE) {
             timesAlone++;
             return;
         }

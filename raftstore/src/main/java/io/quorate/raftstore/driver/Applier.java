@@ -75,7 +75,7 @@ public final class Applier {
     }
 
     public Tasks.Task start() {
-        return env.tasks().startLoop("raft-apply-" + number, this::run);
+        return env.tasks().startUrgentLoop("raft-apply-" + number, this::run);
     }
 
     public void post(Work work) {

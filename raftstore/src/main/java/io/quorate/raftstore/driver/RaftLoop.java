@@ -67,7 +67,7 @@ public final class RaftLoop {
     }
 
     public Tasks.Task start() {
-        return env.tasks().startLoop("raft-" + number, this::run);
+        return env.tasks().startUrgentLoop("raft-" + number, this::run);
     }
 
     /// For any thread.

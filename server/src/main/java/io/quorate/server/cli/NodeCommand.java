@@ -2,6 +2,7 @@ package io.quorate.server.cli;
 
 import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Turns;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.server.net.TcpNetwork;
 import io.quorate.server.node.FaultInjectionMarker;
@@ -159,10 +160,17 @@ final class NodeCommand implements Callable<Integer> {
                 new NodeIdentity(data.toAbsolutePath(), networkId, flags, security.peerTls())
                         .find();
         NodeId self = found.self().id();
+        Turns turns = Turns.withScheduler();
         TcpNetwork network =
-                new TcpNetwork(self, networkId, peerAddress, Map.of(), security.peerTls());
+                new TcpNetwork(
+                        self,
+                        networkId,
+                        peerAddress,
+                        Map.of(),
+                        security.peerTls(),
+                        turns.scheduler());
         found.directory().subscribe(map -> network.setPeers(Addresses.ofOthers(self, map, named)));
-        MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, new Running());
+        MachineEnv env = MachineEnv.of(self, data.toAbsolutePath(), network, turns, new Running());
         network.attach(env);
         CountDownLatch waiting = Running.announceWait(found.directory().members().toString());
         QuorateNode node =

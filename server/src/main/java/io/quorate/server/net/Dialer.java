@@ -20,9 +20,6 @@ import java.util.function.Consumer;
 /// Opens connections to other nodes. A host name is resolved for every attempt, because a restarted container keeps
 /// its name but not its address. Resolving blocks, so it runs on neither a Raft loop nor the event loop.
 final class Dialer implements AutoCloseable {
-    /// Bytes that may wait for a peer before messages to it are dropped and calls refused.
-    private static final int QUEUED_BYTES_MAX = 64 << 20;
-
     private static final int CONNECT_MILLIS = 1_000;
 
     private final Bootstrap bootstrap;
@@ -51,7 +48,7 @@ final class Dialer implements AutoCloseable {
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .option(
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
-                                new WriteBufferWaterMark(QUEUED_BYTES_MAX / 2, QUEUED_BYTES_MAX));
+                                new WriteBufferWaterMark(Outbox.BYTES_MAX / 2, Outbox.BYTES_MAX));
     }
 
     /// Returns at once, and later calls either `connected` or `failed`.

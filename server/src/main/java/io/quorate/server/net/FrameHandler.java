@@ -53,12 +53,4 @@ abstract class FrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
         log.debug("peer connection failed remote={}", context.channel().remoteAddress(), cause);
         context.close();
     }
-
-    static void send(Channel channel, Frame frame) {
-        ByteSlice head = frame.head();
-        ByteSlice body = frame.body();
-        ByteBuf buffer = channel.alloc().buffer(head.length() + body.length());
-        buffer.writeBytes(head.asByteBuffer()).writeBytes(body.asByteBuffer());
-        channel.writeAndFlush(buffer, channel.voidPromise());
-    }
 }

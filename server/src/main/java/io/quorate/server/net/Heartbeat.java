@@ -52,7 +52,7 @@ final class Heartbeat extends ChannelInboundHandlerAdapter {
                                     + SILENT_INTERVALS_MAX * intervalMillis
                                     + " ms"));
         } else {
-            FrameHandler.send(context.channel(), frame);
+            Outbox.of(context.channel()).send(frame);
         }
     }
 }

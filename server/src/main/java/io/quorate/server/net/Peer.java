@@ -29,7 +29,7 @@ final class Peer {
     private final Frame.Hello hello;
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicLong nextCall = new AtomicLong();
-    private @Nullable Promise<Link> link; // guarded by lock
+    private volatile @Nullable Promise<Link> link; // written under lock
     private volatile boolean closed; // written under lock
 
     /// Whether an outage was logged and has not ended.
@@ -63,8 +63,7 @@ final class Peer {
         if (channel == null) {
             return new CallResult.NotSent<>("no connection to " + id + ": " + connected.why());
         }
-        // A channel that is being closed is not writable either, and says so by the greatest count.
-        if (!channel.isWritable() && channel.bytesBeforeWritable() != Long.MAX_VALUE) {
+        if (Outbox.of(channel).isFull()) {
             return new CallResult.NotSent<>("the send queue to " + id + " is full");
         }
         long callId = nextCall.incrementAndGet();
@@ -73,13 +72,13 @@ final class Peer {
         if (!channel.isActive()) {
             answer.complete(new CallResult.NoAnswer<>("connection to " + id + " closed"));
         }
-        FrameHandler.send(channel, new Frame.Call(callId, service, request));
+        Outbox.of(channel).send(new Frame.Call(callId, service, request));
         CallResult<ByteSlice> result =
                 Network.await(
                         env,
                         answer,
                         timeoutNanos,
-                        () -> FrameHandler.send(channel, Frame.Message.givenUp(callId)));
+                        () -> Outbox.of(channel).send(Frame.Message.givenUp(callId)));
         connected.open().remove(callId);
 
         return result == null
@@ -92,8 +91,8 @@ final class Peer {
     void send(Frame message) {
         Link connected = link().peek();
         Channel channel = connected == null ? null : connected.channel();
-        if (channel != null && channel.isWritable()) {
-            FrameHandler.send(channel, message);
+        if (channel != null && !Outbox.of(channel).isFull()) {
+            Outbox.of(channel).send(message);
         }
     }
 
@@ -117,6 +116,10 @@ final class Peer {
 
     /// The connection that stands or is being opened.
     private Promise<Link> link() {
+        Promise<Link> known = link;
+        if (known != null && !isBroken(known)) {
+            return known;
+        }
         lock.lock();
         try {
             Promise<Link> now = link;
@@ -146,7 +149,7 @@ final class Peer {
                 address,
                 new Outgoing(calls),
                 channel -> {
-                    FrameHandler.send(channel, hello);
+                    Outbox.of(channel).send(hello);
                     if (!opened.complete(new Link(channel, "", calls))) {
                         channel.close();
                     }

@@ -4,11 +4,8 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -23,6 +20,8 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.scheduler.Scheduler;
+import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,7 +29,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,8 +46,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
     private final NodeId node;
     private final long clusterId;
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoops loops;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
     private final ReentrantLock changingPeers = new ReentrantLock();
     private boolean closed; // guarded by changingPeers
@@ -99,7 +96,26 @@ public final class TcpNetwork implements Network, AutoCloseable {
             InetSocketAddress address,
             Map<NodeId, InetSocketAddress> others,
             PeerTls tls) {
-        this(node, clusterId, address, others, tls, InetAddress::getByName, Heartbeat.INTERVAL);
+        this(node, clusterId, address, others, tls, null);
+    }
+
+    /// @param scheduler polls the connections; null for a thread of their own
+    public TcpNetwork(
+            NodeId node,
+            long clusterId,
+            InetSocketAddress address,
+            Map<NodeId, InetSocketAddress> others,
+            PeerTls tls,
+            @Nullable Scheduler scheduler) {
+        this(
+                node,
+                clusterId,
+                address,
+                others,
+                tls,
+                scheduler,
+                InetAddress::getByName,
+                Heartbeat.INTERVAL);
     }
 
     TcpNetwork(
@@ -108,17 +124,19 @@ public final class TcpNetwork implements Network, AutoCloseable {
             InetSocketAddress address,
             Map<NodeId, InetSocketAddress> others,
             PeerTls tls,
+            @Nullable Scheduler scheduler,
             Dialer.Resolver resolver,
             Duration heartbeat) {
         this.node = node;
         this.clusterId = clusterId;
-        dialer = new Dialer(loops, resolver, heartbeat, tls);
+        loops = new EventLoops(scheduler);
+        dialer = new Dialer(loops.group(), resolver, heartbeat, tls);
         setPeers(others);
         Frame pong = new Frame.Reply(Frame.NO_CALL, ByteSlice.EMPTY);
         try {
             listener =
                     new ServerBootstrap()
-                            .group(loops)
+                            .group(loops.group())
                             .channel(NioServerSocketChannel.class)
                             .option(ChannelOption.SO_REUSEADDR, true)
                             .childOption(ChannelOption.TCP_NODELAY, true)
@@ -143,7 +161,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         } catch (Throwable e) {
             // Netty throws the checked BindException without declaring it.
             dialer.close();
-            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            loops.close();
             throw e;
         }
     }
@@ -220,7 +238,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
     @Override
     public void close() {
-        if (loops.isShuttingDown()) {
+        if (loops.isClosed()) {
             return;
         }
         listener.close().syncUninterruptibly();
@@ -233,7 +251,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
             changingPeers.unlock();
         }
         dialer.close();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        loops.close();
     }
 
     /// A service's name fixes its types.
@@ -374,28 +392,28 @@ public final class TcpNetwork implements Network, AutoCloseable {
 
         private void refuse(Channel channel, String reason) {
             logRefusal(channel, reason);
-            FrameHandler.send(channel, new Frame.Refused(reason));
-            channel.close();
+            Outbox.of(channel).sendLast(new Frame.Refused(reason));
         }
 
         private void answer(Channel channel, NodeId sender, Frame.Call call) {
             Served<?, ?> target = served.get(call.service());
             if (target == null) {
-                FrameHandler.send(
-                        channel,
-                        new Frame.Failed(call.id(), "does not serve " + call.service(), false));
+                Outbox.of(channel)
+                        .send(
+                                new Frame.Failed(
+                                        call.id(), "does not serve " + call.service(), false));
                 return;
             }
             Cancellation cancellation = new Cancellation();
             answering.put(call.id(), cancellation);
             env().tasks()
                     .start(
-                            "rpc-" + call.service(),
+                            call.service(),
                             () -> {
                                 Frame reply =
                                         cancellation.call(env(), () -> reply(target, sender, call));
                                 answering.remove(call.id());
-                                FrameHandler.send(channel, reply);
+                                Outbox.of(channel).send(reply);
                             });
         }
 

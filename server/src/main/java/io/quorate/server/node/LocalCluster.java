@@ -108,7 +108,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         ids.removeIf(storedMap(directory, count)::isRemoved);
         SharedHeap heap = SharedHeap.of(ids.size());
-        Turns turns = Turns.ofThisProcess();
+        Turns turns = Turns.withScheduler();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         CompletionService<QuorateNode> opening = new ExecutorCompletionService<>(threads);
         for (NodeId id : ids) {

@@ -14,6 +14,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Turns;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -279,6 +280,9 @@ final class TcpNetworkTest {
     }
 
     private TcpNetwork open(NodeId node, long cluster, Map<NodeId, InetSocketAddress> others) {
+        // One end has a scheduler and the other a thread, so that both kinds of event loop are
+        // tested.
+        Turns turns = node.value() % 2 == 1 ? Turns.withScheduler() : Turns.ofThisProcess();
         TcpNetwork network =
                 new TcpNetwork(
                         node,
@@ -286,6 +290,7 @@ final class TcpNetworkTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         others,
                         PeerTls.NONE,
+                        turns.scheduler(),
                         resolver,
                         heartbeat);
         Env env =
@@ -293,6 +298,7 @@ final class TcpNetworkTest {
                         node,
                         directory.resolve(node.toString()),
                         network,
+                        turns,
                         (halted, reason, cause) -> {
                             throw new AssertionError(halted + ": " + reason, cause);
                         });

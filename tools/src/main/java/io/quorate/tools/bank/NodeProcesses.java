@@ -199,6 +199,7 @@ public final class NodeProcesses implements BankCluster {
                 List.of(
                         HEAP,
                         "-XX:+UseSerialGC",
+                        "--add-opens=java.base/java.lang=ALL-UNNAMED",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));

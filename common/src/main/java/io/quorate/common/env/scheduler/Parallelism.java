@@ -1,0 +1,85 @@
+package io.quorate.common.env.scheduler;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
+
+/// How many carriers are worth waking for short tasks. While the machine has idle processors, another carrier cuts
+/// latency. On a saturated machine it only adds context switches and shrinks batches.
+final class Parallelism {
+    private static final long SAMPLE_NANOS = 100_000_000;
+    private static final double WIDEN_IDLE_PROCESSORS = 0.15;
+    private static final double NARROW_IDLE_PROCESSORS = 0.05;
+
+    /// A machine that is busy only because of the last carrier is idle without it, so narrowing is tried seldom.
+    private static final int SATURATED_SAMPLES = 20;
+
+    private static final Path STAT = Path.of("/proc/stat");
+    private static final long NANOS_PER_JIFFY = 10_000_000;
+
+    private final int processors;
+    private final LongSupplier idleNanos;
+    private volatile int width;
+
+    // Owned by the watchdog.
+    private long sampledNanos;
+    private long sampledIdleNanos;
+    private int saturatedSamples;
+
+    /// @param idleNanos the idle time of all processors so far; negative if unknown
+    Parallelism(int processors, LongSupplier idleNanos, long nowNanos) {
+        this.processors = processors;
+        this.idleNanos = idleNanos;
+        width = processors;
+        sampledNanos = nowNanos;
+        sampledIdleNanos = idleNanos.getAsLong();
+    }
+
+    static Parallelism ofThisMachine(int processors) {
+        return new Parallelism(processors, Parallelism::readIdleNanos, System.nanoTime());
+    }
+
+    int processors() {
+        return processors;
+    }
+
+    /// From 1 to the number of processors.
+    int width() {
+        return width;
+    }
+
+    void adjust(long nowNanos) {
+        if (nowNanos - sampledNanos < SAMPLE_NANOS || sampledIdleNanos < 0) {
+            return;
+        }
+        long idle = idleNanos.getAsLong();
+        double idleProcessors = (double) (idle - sampledIdleNanos) / (nowNanos - sampledNanos);
+        int before = width;
+        saturatedSamples = idleProcessors < NARROW_IDLE_PROCESSORS ? saturatedSamples + 1 : 0;
+        if (idle < 0) {
+            width = processors;
+        } else if (idleProcessors >= WIDEN_IDLE_PROCESSORS) {
+            width = Math.min(processors, 2 * before);
+        } else if (saturatedSamples == SATURATED_SAMPLES) {
+            saturatedSamples = 0;
+            width = Math.max(1, before - 1);
+        }
+        sampledNanos = nowNanos;
+        sampledIdleNanos = idle;
+    }
+
+    /// Linux only. The first line is `cpu user nice system idle iowait ...`.
+    private static long readIdleNanos() {
+        try (BufferedReader stat = Files.newBufferedReader(STAT)) {
+            String[] fields = String.valueOf(stat.readLine()).split(" +", -1);
+            return (Long.parseLong(fields[4]) + Long.parseLong(fields[5])) * NANOS_PER_JIFFY;
+        } catch (IOException | NumberFormatException | IndexOutOfBoundsException unknown) {
+            LoggerFactory.getLogger(Parallelism.class)
+                    .debug("idle time unknown, assuming idle processors", unknown);
+            return -1;
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.quorate.common.env.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A lost wake-up shows as a test that never ends.
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SchedulerTest {
+    private final JdkInternals jdk = Objects.requireNonNull(JdkInternals.find());
+
+    private Scheduler scheduler(int processors, int slots) {
+        return new Scheduler(jdk, new Parallelism(processors, () -> -1, 0), slots);
+    }
+
+    /// Blocks without a time limit.
+    private static final class TaskPoller implements Poller {
+        private final Scheduler scheduler;
+        private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        private final Selector selector;
+        private final AtomicInteger pollers = new AtomicInteger();
+        private volatile boolean overlapped;
+        private volatile boolean isClosed;
+
+        TaskPoller(Scheduler scheduler) {
+            this.scheduler = scheduler;
+            try {
+                selector = Selector.open();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void execute(Runnable task) {
+            tasks.add(task);
+            scheduler.requestPoll();
+        }
+
+        @Override
+        public boolean poll(BooleanSupplier mayBlock) {
+            if (pollers.incrementAndGet() > 1) {
+                overlapped = true;
+            }
+            try {
+                if (!isClosed && mayBlock.getAsBoolean() && tasks.isEmpty()) {
+                    selector.select();
+                }
+                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+                    task.run();
+                }
+                return !isClosed;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } finally {
+                pollers.decrementAndGet();
+            }
+        }
+
+        @Override
+        public void wakeUp() {
+            selector.wakeup();
+        }
+
+        @Override
+        public boolean hasTasks() {
+            return !tasks.isEmpty();
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+            wakeUp();
+        }
+    }
+
+    private static TaskPoller pollerOf(Scheduler scheduler) {
+        return (TaskPoller) scheduler.acquirePoller(() -> new TaskPoller(scheduler));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void tokensPassBetweenEveryKindOfThreadAndThePoller(int processors)
+            throws InterruptedException {
+        Scheduler scheduler = scheduler(processors, processors);
+        TaskPoller poller = pollerOf(scheduler);
+        int stations = 9;
+        int laps = 500;
+        List<Semaphore> ring = new ArrayList<>();
+        for (int i = 0; i < stations; i++) {
+            ring.add(new Semaphore(i < processors ? 1 : 0));
+        }
+        AtomicLong passes = new AtomicLong();
+        List<Thread> threads = new ArrayList<>();
+        for (int i = 0; i < stations; i++) {
+            Semaphore own = ring.get(i);
+            Semaphore next = ring.get((i + 1) % stations);
+            Random random = new Random(i);
+            Runnable body =
+                    () -> {
+                        for (int lap = 0; lap < laps; lap++) {
+                            own.acquireUninterruptibly();
+                            passes.incrementAndGet();
+                            switch (random.nextInt(4)) {
+                                case 0 -> poller.execute(next::release);
+                                case 1 -> {
+                                    scheduler.beginLongTask();
+                                    next.release();
+                                }
+                                default -> next.release();
+                            }
+                        }
+                    };
+            threads.add(
+                    switch (i % 3) {
+                        case 0 -> scheduler.start("ordinary", body);
+                        case 1 -> scheduler.startUrgent("urgent", body);
+                        default -> Thread.ofPlatform().start(body);
+                    });
+        }
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        assertThat(passes).hasValue((long) stations * laps);
+        assertThat(poller.overlapped).isFalse();
+        scheduler.releasePoller();
+    }
+
+    @Test
+    void threadsThatNeverYieldStopNeitherPollingNorOtherThreads() throws InterruptedException {
+        Scheduler scheduler = scheduler(1, 1);
+        TaskPoller poller = pollerOf(scheduler);
+        AtomicBoolean isOver = new AtomicBoolean();
+        CountDownLatch spinning = new CountDownLatch(1);
+        Thread spinner =
+                scheduler.start(
+                        "spinner",
+                        () -> {
+                            spinning.countDown();
+                            while (!isOver.get()) {
+                                Thread.onSpinWait();
+                            }
+                        });
+        spinning.await();
+        poller.execute(() ->
+                scheduler.startUrgent(
+                        "urgent", () -> scheduler.start("ordinary", () -> isOver.set(true))));
+        spinner.join();
+        assertThat(isOver).isTrue();
+        scheduler.releasePoller();
+    }
+
+    @Test
+    void aHandlerMayWaitForAThreadThatItMadeReady() {
+        Scheduler scheduler = scheduler(1, 1);
+        TaskPoller poller = pollerOf(scheduler);
+        CompletableFuture<String> inner = new CompletableFuture<>();
+        CompletableFuture<String> outer = new CompletableFuture<>();
+        poller.execute(() -> {
+            scheduler.start("inner", () -> inner.complete("ran"));
+            outer.complete(inner.join());
+        });
+        assertThat(outer.join()).isEqualTo("ran");
+        scheduler.releasePoller();
+    }
+
+    @Test
+    void onlyAnUrgentThreadParksOnTheWatchdog() {
+        Scheduler scheduler = scheduler(1, 1);
+        CompletableFuture<Boolean> urgent = new CompletableFuture<>();
+        CompletableFuture<Boolean> ordinary = new CompletableFuture<>();
+        scheduler.startUrgent("urgent", () -> urgent.complete(scheduler.parkIfUrgent(1)));
+        scheduler.start("ordinary", () -> ordinary.complete(scheduler.parkIfUrgent(1)));
+        assertThat(urgent.join()).isTrue();
+        assertThat(ordinary.join()).isFalse();
+    }
+
+    @Test
+    void theLastUserClosesThePollerAndTheNextGetsANewOne() {
+        Scheduler scheduler = scheduler(1, 1);
+        TaskPoller first = pollerOf(scheduler);
+        assertThat(pollerOf(scheduler)).isSameAs(first);
+        scheduler.releasePoller();
+        assertThat(first.isClosed).isFalse();
+        scheduler.releasePoller();
+        assertThat(first.isClosed).isTrue();
+
+        TaskPoller second = pollerOf(scheduler);
+        CompletableFuture<Boolean> polled = new CompletableFuture<>();
+        second.execute(() -> polled.complete(true));
+        assertThat(polled.join()).isTrue();
+        scheduler.releasePoller();
+    }
+
+    @Test
+    void parallelismNarrowsSlowlyOnASaturatedMachineAndWidensAtOnce() {
+        long sample = 100_000_000;
+        AtomicLong idle = new AtomicLong();
+        Parallelism parallelism = new Parallelism(4, idle::get, 0);
+        long now = 0;
+        List<Integer> widths = new ArrayList<>();
+        for (int i = 1; i <= 80; i++) {
+            now += sample;
+            parallelism.adjust(now);
+            if (i % 20 == 19) {
+                widths.add(parallelism.width());
+            }
+        }
+        for (int i = 0; i < 3; i++) {
+            now += sample;
+            idle.addAndGet(sample);
+            parallelism.adjust(now);
+            widths.add(parallelism.width());
+        }
+        assertThat(widths).containsExactly(4, 3, 2, 1, 2, 4, 4);
+    }
+}
