@@ -18,13 +18,15 @@ final class ParameterValues {
     }
 
     private static Rel put(Rel rel, @Nullable Object[] values) {
-        return rel.mapExpressions(expr ->
-                Exprs.rewrite(
-                        expr,
-                        each ->
-                                each instanceof Expr.Parameter parameter
-                                        ? new Expr.Constant(
-                                                values[parameter.index()], parameter.type())
-                                        : each));
+        return rel.mapExpressions(expr -> put(expr, values));
+    }
+
+    static Expr put(Expr expr, @Nullable Object[] values) {
+        return Exprs.rewrite(
+                expr,
+                each ->
+                        each instanceof Expr.Parameter parameter
+                                ? new Expr.Constant(values[parameter.index()], parameter.type())
+                                : each);
     }
 }

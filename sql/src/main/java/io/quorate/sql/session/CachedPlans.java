@@ -92,7 +92,7 @@ final class CachedPlans {
         return handle(sql, declared, known, space);
     }
 
-    /// Null where no plan is known, and where a literal is refused by its type: the error is that of whoever
+    /// Null where no plan is known for its values, and where a literal is refused by its type: the error is that of whoever
     /// plans the statement.
     private @Nullable StatementHandle handle(
             String sql, int[] declared, @Nullable CachedPlan known, PlanSpace space) {
@@ -103,6 +103,9 @@ final class CachedPlans {
         try {
             literals = known.literals(text, session::format);
         } catch (QuorateException refused) {
+            return null;
+        }
+        if (!known.serves(literals)) {
             return null;
         }
         return StatementHandle.ofKnown(

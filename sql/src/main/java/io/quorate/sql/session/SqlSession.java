@@ -750,6 +750,7 @@ public final class SqlSession implements Session {
                 .choose(
                         settings.forStatements().planCacheMode(),
                         generic,
+                        values,
                         () ->
                                 planning(
                                         handle.statement(),

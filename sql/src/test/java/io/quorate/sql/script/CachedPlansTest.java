@@ -138,7 +138,14 @@ final class CachedPlansTest {
             assertThat(sourceOfFourth(session, "select * from u where b = "))
                     .isEqualTo("known by its text without literals");
             assertThat(sourceOfFourth(session, "select * from u where c = "))
+                    .isEqualTo("known by its text without literals");
+            assertThat(source(session, "select * from u where c = 0")).isEqualTo("made anew");
+            assertThat(sourceOfFourth(session, "select * from u where a between 1 and "))
+                    .isEqualTo("known by its text without literals");
+            assertThat(source(session, "select * from u where a between 1 and 900"))
                     .isEqualTo("made anew");
+            assertThat(source(session, "select * from u where a between 800 and 900"))
+                    .isEqualTo("known by its text without literals");
             assertThat(sourceOfFourth(session, "select * from u where a > "))
                     .isEqualTo("made anew");
         }

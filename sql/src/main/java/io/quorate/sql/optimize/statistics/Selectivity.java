@@ -55,7 +55,10 @@ public final class Selectivity {
     }
 
     public double of(Expr condition) {
-        List<Expr> conjuncts = Exprs.conjuncts(condition);
+        return ofAll(Exprs.conjuncts(condition));
+    }
+
+    public double ofAll(List<Expr> conjuncts) {
         double share = 1;
         // Two bounds of one column belong together: each leaves out what the other lets pass.
         Map<Integer, Double> ranges = new HashMap<>();

@@ -2,6 +2,7 @@ package io.quorate.sql.session.plancache;
 
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.ShortScan;
 import io.quorate.sql.type.SessionFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -22,6 +23,11 @@ public sealed interface CachedPlan {
     /// @param text as it was when the plan was found
     @Nullable Object[] literals(StatementText text, Supplier<SessionFormat> format);
 
+    /// Whether the plan is good enough for these values of its literals.
+    default boolean serves(@Nullable Object[] literals) {
+        return true;
+    }
+
     /// For one text alone.
     record OfText(CompiledPlan plan, long bytes, AtomicLong queryId) implements CachedPlan {
         private static final @Nullable Object[] NO_LITERALS = {};
@@ -37,10 +43,22 @@ public sealed interface CachedPlan {
     }
 
     /// For all texts that differ in some literals only, which are its parameters.
-    record OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes, AtomicLong queryId)
+    ///
+    /// @param dependsOnValues whether it serves only those values that make it a [ShortScan]
+    record OfShape(
+            CompiledPlan plan,
+            @Nullable Hole[] holes,
+            boolean dependsOnValues,
+            long bytes,
+            AtomicLong queryId)
             implements CachedPlan {
         OfShape(CompiledPlan plan, @Nullable Hole[] holes, long bytes) {
-            this(plan, holes, bytes, new AtomicLong());
+            this(plan, holes, plan.physical().dependsOnValues(), bytes, new AtomicLong());
+        }
+
+        @Override
+        public boolean serves(@Nullable Object[] literals) {
+            return !dependsOnValues || ShortScan.serves(plan.physical(), literals);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.quorate.sql.session.plancache;
 
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.optimize.ShortScan;
 import java.lang.ref.WeakReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// As in PostgreSQL the first five runs have custom plans. From then on the generic plan is taken if it
 /// costs less than those did on average, their making included. Where no value can change the plan, which
 /// PostgreSQL does not ask, the generic one is taken from the start: it is there, since a statement is
-/// planned when it is prepared.
+/// planned when it is prepared. It is also taken where the values make it a [ShortScan].
 public final class PlanChoice {
     private static final String AUTO = "auto";
     private static final String CUSTOM = "force_custom_plan";
@@ -42,8 +43,12 @@ public final class PlanChoice {
     /// @param mode the value of `plan_cache_mode`
     /// @param generic made without the values
     /// @param custom makes a plan for them
-    public CompiledPlan choose(String mode, CompiledPlan generic, Supplier<CompiledPlan> custom) {
-        if (generic.physical().parameterTypes().isEmpty() || !wantsCustom(mode, generic)) {
+    public CompiledPlan choose(
+            String mode,
+            CompiledPlan generic,
+            @Nullable Object[] values,
+            Supplier<CompiledPlan> custom) {
+        if (generic.physical().parameterTypes().isEmpty() || !wantsCustom(mode, generic, values)) {
             genericRuns++;
             return generic;
         }
@@ -53,7 +58,7 @@ public final class PlanChoice {
         return plan;
     }
 
-    private boolean wantsCustom(String mode, CompiledPlan generic) {
+    private boolean wantsCustom(String mode, CompiledPlan generic, @Nullable Object[] values) {
         if (!mode.equals(AUTO)) {
             return mode.equals(CUSTOM);
         }
@@ -63,7 +68,8 @@ public final class PlanChoice {
             judgement = known;
         }
         return known.dependsOnValues()
-                && (customRuns < CUSTOM_FIRST || known.cost() >= customCost / customRuns);
+                && (customRuns < CUSTOM_FIRST || known.cost() >= customCost / customRuns)
+                && !ShortScan.serves(generic.physical(), values);
     }
 
     /// How many runs had the generic plan.

@@ -7,6 +7,7 @@ import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.bind.scope.OpenLiterals.Hole;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.ShortScan;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -83,11 +84,17 @@ public final class PlanSpace {
         if (shape == null) {
             added.accept(KEY_BYTES + 2L * sql.length());
             shapes.put(text.rest().copy(), new Shape.Seen());
-        } else if (shape instanceof Shape.Refused) {
+        } else if (shape instanceof Shape.Refused || hasPlan(shape, text)) {
             learnSame(sql, plan, literals);
         } else if (admits(sql)) {
             shapes.put(text.rest().copy(), opened(shape, text, plan, planner));
         }
+    }
+
+    /// If so, that plan does not serve the text's values.
+    private static boolean hasPlan(Shape shape, StatementText text) {
+        return shape instanceof Shape.Known known
+                && known.plans().get(text.closedTexts(known.holes())) != null;
     }
 
     /// The plan that [#learnSame] was given with the key.
@@ -148,7 +155,7 @@ public final class PlanSpace {
                 || literals.readsSession()
                 || !known.leavesOpen(holes)
                 || !open.physical().isLike(plan.physical())
-                || open.physical().dependsOnValues()
+                || (open.physical().dependsOnValues() && !ShortScan.mayServe(open.physical()))
                 || !open.physical().columns().equals(plan.physical().columns())) {
             return new Shape.Refused();
         }

@@ -8,7 +8,8 @@
 /// Everything else that a plan depends on is the same for a whole [PlanSpace]: the schema, as an
 /// object, and the search path. A change of the schema makes new spaces, so no plan outlives it; the
 /// statistics of tables are part of the schema. Where they tell values apart, a statement is known by its
-/// exact text only ([io.quorate.sql.plan.PhysicalPlan#dependsOnValues()]).
+/// exact text only ([io.quorate.sql.plan.PhysicalPlan#dependsOnValues()]), unless its values make it a
+/// [io.quorate.sql.optimize.ShortScan].
 @NullMarked
 package io.quorate.sql.session.plancache;
 
