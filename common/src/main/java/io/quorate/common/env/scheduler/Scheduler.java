@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +57,6 @@ public final class Scheduler {
     private final AtomicInteger slots = new AtomicInteger();
 
     private final AtomicBoolean isPolling = new AtomicBoolean();
-    private final BooleanSupplier hasNoWork = () -> !hasWork();
     private final ReentrantLock pollerLock = new ReentrantLock();
     private volatile @Nullable Poller poller; // written under pollerLock
     private int pollerUsers; // guarded by pollerLock
@@ -284,7 +282,7 @@ public final class Scheduler {
                 return shared.poll(() -> false);
             }
             deactivate(self);
-            return shared.poll(hasNoWork);
+            return shared.poll(() -> !hasWork());
         } finally {
             self.stepNanos = System.nanoTime();
             activate(self);
