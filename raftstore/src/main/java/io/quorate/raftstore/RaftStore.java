@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeDirectory;
@@ -68,6 +69,8 @@ public final class RaftStore implements Closeable {
     private final List<Applier> appliers = new ArrayList<>();
     private final List<Tasks.Task> applierTasks = new ArrayList<>();
     private final ConcurrentSkipListMap<GroupId, Replica> replicas = new ConcurrentSkipListMap<>();
+    private final GroupFeed changes = new GroupFeed(replicas.keySet());
+    private final GroupFeed requests = new GroupFeed(replicas.keySet());
     private final SnapshotFiles files;
     private final SnapshotSender sender;
     private final UnknownGroups unknown;
@@ -111,7 +114,9 @@ public final class RaftStore implements Closeable {
                         sender,
                         files,
                         log::isFull,
-                        (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG);
+                        (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG,
+                        changes,
+                        requests);
         this.writer =
                 new LogWriter(
                         env,
@@ -342,6 +347,7 @@ public final class RaftStore implements Closeable {
                         around,
                         opening);
         replicas.put(group, replica);
+        changes.mark(group);
         loop.post(new LoopEvent.Opened(replica));
         return replica.handle();
     }
@@ -392,9 +398,29 @@ public final class RaftStore implements Closeable {
         }
 
         @Override
+        public GroupFeed changes() {
+            return changes;
+        }
+
+        @Override
+        public GroupFeed requests() {
+            return requests;
+        }
+
+        @Override
         public boolean isDiskFull() {
             return log.isFull();
         }
+    }
+
+    /// The groups that were opened or closed, or whose status or lease changed. State machines may mark their own changes.
+    public GroupFeed changes() {
+        return changes;
+    }
+
+    /// The groups that were [asked for a read][RaftGroup#isReadable]. State machines may mark other requests.
+    public GroupFeed requests() {
+        return requests;
     }
 
     /// The replica of a group on this node; null if it is not open.
@@ -447,6 +473,7 @@ public final class RaftStore implements Closeable {
 
     private void forget(Replica replica) {
         replicas.remove(replica.id(), replica);
+        changes.mark(replica.id());
     }
 
     private void cleanSnapshots() {

@@ -3,6 +3,7 @@ package io.quorate.raftstore.api;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import org.jspecify.annotations.Nullable;
 
 /// One replica of a group on this store. All methods may be called from any thread and return at
 /// once; promises are completed by the store's loops.
@@ -27,6 +28,11 @@ public interface RaftGroup {
     /// has a lease: nobody else led when this was asked, and all that was committed by then is applied
     /// here. Where it is false, ask [#readIndex()].
     boolean isReadable();
+
+    /// The lease of this replica, which may have lapsed; null if it has none.
+    default @Nullable LeaderLease lease() {
+        return null;
+    }
 
     /// Proposes another membership, if this replica leads in exactly `expectedTerm`. Completes when the
     /// change took effect here; one of several members then still passes through a time in which the

@@ -45,7 +45,7 @@ public interface StateMachine {
     }
 
     /// The group that placement is to give the same voters as this one, for a merge; null if there is none. Asked of
-    /// the leader, on any thread.
+    /// the leader, on any thread. After a change, mark the group in [io.quorate.raftstore.RaftStore#changes].
     default @Nullable GroupId mergePartner() {
         return null;
     }

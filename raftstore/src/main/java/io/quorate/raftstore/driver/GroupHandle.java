@@ -5,9 +5,11 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.KeySpan;
+import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
@@ -22,15 +24,19 @@ public final class GroupHandle implements LocalGroup {
     private final Replica replica;
     private final RaftLoop loop;
     private final Env env;
+    private final GroupFeed changes;
+    private final GroupFeed requests;
     private volatile GroupStatus status;
     private volatile @Nullable Lease lease;
     private volatile @Nullable TransferRequest transferRequest;
     private final LongAdder reads = new LongAdder();
 
-    GroupHandle(Replica replica, RaftLoop loop, Env env, GroupStatus status) {
+    GroupHandle(Replica replica, RaftLoop loop, Replica.Surroundings around, GroupStatus status) {
         this.replica = replica;
         this.loop = loop;
-        this.env = env;
+        this.env = around.env();
+        this.changes = around.changes();
+        this.requests = around.requests();
         this.status = status;
     }
 
@@ -75,7 +81,13 @@ public final class GroupHandle implements LocalGroup {
     @Override
     public boolean isReadable() {
         reads.increment();
+        requests.mark(id());
         return holdsLease() && replica.appliedIndex() >= status.commitIndex();
+    }
+
+    @Override
+    public @Nullable LeaderLease lease() {
+        return lease;
     }
 
     /// Whether nobody else led a moment ago.
@@ -97,6 +109,7 @@ public final class GroupHandle implements LocalGroup {
     @Override
     public void transferLeadership(NodeId target) {
         transferRequest = new TransferRequest(target, env.clock().nanos());
+        changes.mark(id());
         handOver(target);
     }
 
@@ -145,11 +158,15 @@ public final class GroupHandle implements LocalGroup {
 
     /// For the loop, before anything of its round leaves the store.
     void show(GroupStatus newStatus) {
-        status = newStatus;
+        if (!newStatus.equals(status)) {
+            status = newStatus;
+            changes.mark(id());
+        }
     }
 
     /// For the loop, likewise: whoever votes for somebody else has ended its own lease before.
     void lease(@Nullable Lease newLease) {
         lease = newLease;
+        changes.mark(id());
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.CommittedEntry;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.ProposeResult;
@@ -142,7 +143,9 @@ public final class Replica implements Comparable<Replica> {
             SnapshotSender sender,
             SnapshotFiles files,
             BooleanSupplier diskFull,
-            long lookMillis) {}
+            long lookMillis,
+            GroupFeed changes,
+            GroupFeed requests) {}
 
     /// @param eager who should lead first; null if nobody in particular
     public Replica(
@@ -178,7 +181,7 @@ public final class Replica implements Comparable<Replica> {
             this.hardStateToWrite = raft.hardState();
             this.mustWriteHardState = true;
         }
-        this.handle = new GroupHandle(this, loop, around.env(), currentStatus());
+        this.handle = new GroupHandle(this, loop, around, currentStatus());
     }
 
     /// For any thread.

@@ -1,14 +1,16 @@
 package io.quorate.raftstore.liveness;
 
+import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.raft.LeaseGrounds;
 import io.quorate.raftstore.raft.quorum.Majority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A leader's lease: holds while a majority of the stores involved supports the leader's, without a break
 /// since its members made their promises. Made once for many reads; asked on any thread.
-public final class Lease {
+public final class Lease implements LeaderLease {
     private final Half incoming;
     private final Half outgoing;
 
@@ -48,7 +50,20 @@ public final class Lease {
 
     /// Whether nobody else can have been elected when the clock showed `nowNanos`, which must have been
     /// read after the question came up.
+    @Override
     public boolean holds(long nowNanos) {
         return incoming.holds(nowNanos) && outgoing.holds(nowNanos);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Lease lease
+                && incoming.equals(lease.incoming)
+                && outgoing.equals(lease.outgoing);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * incoming.hashCode() + outgoing.hashCode();
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// only, so the two rules do not undo each other.
 final class Balancer {
     /// Reads and log entries per second from which a group is hot.
-    private static final long HOT_LOAD = 50;
+    static final long HOT_LOAD = 50;
 
     /// Counts may differ by one, or by this share of the mean.
     private static final double COUNT_TOLERANCE = 0.05;

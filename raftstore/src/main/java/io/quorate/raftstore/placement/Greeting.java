@@ -12,6 +12,7 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
     /// @param hasRoom whether the disk takes new entries
     /// @param hasSpareRoom whether it has enough free space to be given replicas for balance alone
     /// @param isStopping whether the node is handing over its leaders to stop
+    /// @param reportStamp changes when the node's [StoreReport] does, apart from its loads
     record Stats(
             int replicas,
             int leaders,
@@ -19,11 +20,20 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
             boolean votesInOracle,
             boolean hasRoom,
             boolean hasSpareRoom,
-            boolean isStopping) {
-        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false);
+            boolean isStopping,
+            long reportStamp) {
+        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false, 0);
 
         Stats stopping() {
-            return new Stats(replicas, leaders, load, votesInOracle, hasRoom, hasSpareRoom, true);
+            return new Stats(
+                    replicas,
+                    leaders,
+                    load,
+                    votesInOracle,
+                    hasRoom,
+                    hasSpareRoom,
+                    true,
+                    reportStamp);
         }
     }
 }

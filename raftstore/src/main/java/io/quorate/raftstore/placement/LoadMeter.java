@@ -3,8 +3,10 @@ package io.quorate.raftstore.placement;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import java.util.HashMap;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Measures the groups that this store leads. One thread samples; any thread reads.
 final class LoadMeter {
@@ -16,33 +18,80 @@ final class LoadMeter {
     /// A leader is settled after so many samples in one term.
     private static final int SETTLED_SAMPLES = 30;
 
-    private volatile Map<GroupId, Reading> readings = Map.of();
+    private final Map<GroupId, Reading> readings = new ConcurrentHashMap<>();
+
+    /// The groups to sample. A settled leader without load is left out until it is watched again. Owned by the sampling
+    /// thread, as the fields below.
+    private final Map<GroupId, LocalGroup> watched = new HashMap<>();
+
+    private long sampledNanos;
+    private long total;
 
     /// @param operations reads and committed entries so far
-    private record Reading(long term, long operations, long atNanos, int samples, double load) {
-        Reading next(long total, long nowNanos) {
-            double rate = (total - operations) * NANOS_PER_SECOND / Math.max(1, nowNanos - atNanos);
+    private record Reading(long term, long operations, int samples, double load) {
+        Reading next(long operationsNow, long nanos) {
+            double rate = (operationsNow - operations) * NANOS_PER_SECOND / Math.max(1, nanos);
             double average = samples == 0 ? rate : load + SAMPLE_WEIGHT * (rate - load);
             return new Reading(
-                    term, total, nowNanos, Math.min(samples + 1, SETTLED_SAMPLES), average);
+                    term, operationsNow, Math.min(samples + 1, SETTLED_SAMPLES), average);
+        }
+
+        boolean isSettled() {
+            return samples == SETTLED_SAMPLES;
         }
     }
 
-    void sample(List<? extends LocalGroup> groups, long nowNanos) {
-        Map<GroupId, Reading> next = new HashMap<>();
-        for (LocalGroup group : groups) {
+    /// For a group that was read or has changed.
+    ///
+    /// @param group null if it is closed
+    void watch(GroupId id, @Nullable LocalGroup group) {
+        if (group == null || id.equals(GroupId.ORACLE)) {
+            watched.remove(id);
+            readings.remove(id);
+        } else {
+            watched.put(id, group);
+        }
+    }
+
+    boolean isWatched(GroupId id) {
+        return watched.containsKey(id);
+    }
+
+    /// Returns whether a leader became settled.
+    boolean sample(long nowNanos) {
+        long nanos = nowNanos - sampledNanos;
+        sampledNanos = nowNanos;
+        total = 0;
+        boolean hasSettled = false;
+        for (Iterator<LocalGroup> groups = watched.values().iterator(); groups.hasNext(); ) {
+            LocalGroup group = groups.next();
             GroupStatus status = group.status();
-            if (status.leading() && !group.id().equals(GroupId.ORACLE)) {
-                long operations = group.reads() + status.commitIndex();
-                Reading last = readings.get(group.id());
-                next.put(
-                        group.id(),
-                        last == null || last.term() != status.term()
-                                ? new Reading(status.term(), operations, nowNanos, 0, 0)
-                                : last.next(operations, nowNanos));
+            if (!status.leading()) {
+                readings.remove(group.id());
+                groups.remove();
+                continue;
+            }
+            long operations = group.reads() + status.commitIndex();
+            Reading last = readings.get(group.id());
+            if (last == null || last.term() != status.term()) {
+                readings.put(group.id(), new Reading(status.term(), operations, 0, 0));
+                continue;
+            }
+            Reading next = last.next(operations, nanos);
+            readings.put(group.id(), next);
+            long load = Math.round(next.load());
+            total += load;
+            hasSettled |= next.isSettled() && !last.isSettled();
+            if (next.isSettled() && load == 0) {
+                groups.remove();
             }
         }
-        readings = next;
+        return hasSettled;
+    }
+
+    /// The load of all groups at the last sample. For the sampling thread.
+    long total() {
+        return total;
     }
 
     /// Reads and log entries per second.
@@ -53,6 +102,6 @@ final class LoadMeter {
 
     boolean isSettled(GroupId group) {
         Reading reading = readings.get(group);
-        return reading != null && reading.samples() == SETTLED_SAMPLES;
+        return reading != null && reading.isSettled();
     }
 }

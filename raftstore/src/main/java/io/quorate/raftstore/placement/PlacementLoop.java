@@ -5,19 +5,22 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -45,6 +48,9 @@ public final class PlacementLoop {
     private final Store store;
     private final NodeWatch watch;
     private final LoadMeter meter = new LoadMeter();
+    private final GroupCensus census = new GroupCensus();
+    private final GroupFeed.Reader changedGroups;
+    private final GroupFeed.Reader requestedGroups;
 
     /// Kept here because a request outlasts the replica that took it.
     private final Map<GroupId, LocalGroup.TransferRequest> transferRequests =
@@ -63,6 +69,12 @@ public final class PlacementLoop {
 
         @Nullable LocalGroup group(GroupId id);
 
+        /// As [io.quorate.raftstore.RaftStore#changes].
+        GroupFeed changes();
+
+        /// As [io.quorate.raftstore.RaftStore#requests].
+        GroupFeed requests();
+
         boolean isDiskFull();
     }
 
@@ -77,6 +89,8 @@ public final class PlacementLoop {
         this.env = env;
         this.config = config;
         this.store = store;
+        changedGroups = store.changes().reader();
+        requestedGroups = store.requests().reader();
         watch = new NodeWatch(env, directory, config, () -> isStopping ? stats.stopping() : stats);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
@@ -160,9 +174,7 @@ public final class PlacementLoop {
     }
 
     private void look() {
-        List<? extends LocalGroup> groups = store.groups();
-        meter.sample(groups, env.clock().nanos());
-        stats = count(groups);
+        stats = count();
         watch.ask();
         Roster roster = watch.roster();
         if (store.isDiskFull()) {
@@ -175,25 +187,37 @@ public final class PlacementLoop {
                         group.handOver(heir);
                     });
         } else {
-            handBack(groups, roster);
+            handBack(roster);
         }
     }
 
-    private Greeting.Stats count(List<? extends LocalGroup> groups) {
-        int replicas = 0;
-        int leaders = 0;
-        long load = 0;
-        for (LocalGroup group : groups) {
-            GroupStatus status = group.status();
-            replicas += status.members().isEmpty() ? 0 : 1;
-            leaders += status.leading() ? 1 : 0;
-            load += meter.loadOf(group.id());
+    private Greeting.Stats count() {
+        // Pins change with their age.
+        boolean isReportChanged = !transferRequests.isEmpty();
+        for (GroupId id : changedGroups.take()) {
+            LocalGroup group = store.group(id);
+            isReportChanged |= census.update(id, group);
+            meter.watch(id, group);
         }
+        for (GroupId id : requestedGroups.take()) {
+            if (!meter.isWatched(id)) {
+                meter.watch(id, store.group(id));
+            }
+        }
+        long nowNanos = env.clock().nanos();
+        isReportChanged |= meter.sample(nowNanos);
         LocalGroup oracle = store.group(GroupId.ORACLE);
         boolean votesInOracle = oracle != null && oracle.status().voters().contains(env.node());
         boolean hasSpareRoom = env.disk().freeBytes() >= SPARE_BYTES_MIN;
         return new Greeting.Stats(
-                replicas, leaders, load, votesInOracle, !store.isDiskFull(), hasSpareRoom, false);
+                census.replicas(),
+                census.leaders(),
+                meter.total(),
+                votesInOracle,
+                !store.isDiskFull(),
+                hasSpareRoom,
+                false,
+                isReportChanged ? nowNanos : stats.reportStamp());
     }
 
     /// The groups that are led here and can be led elsewhere.
@@ -213,9 +237,13 @@ public final class PlacementLoop {
         return heirs;
     }
 
-    private void handBack(List<? extends LocalGroup> groups, Roster roster) {
+    private void handBack(Roster roster) {
         int handedBack = 0;
-        for (LocalGroup group : groups) {
+        for (GroupId id : census.returnable()) {
+            LocalGroup group = store.group(id);
+            if (group == null) {
+                continue;
+            }
             GroupStatus status = group.status();
             NodeId returned = status.leading() ? status.returned() : null;
             if (returned != null && handedBack < HANDED_BACK_MAX && roster.isBack(returned)) {
@@ -229,7 +257,7 @@ public final class PlacementLoop {
     private StoreReport report() {
         List<GroupReport> led = new ArrayList<>();
         List<GroupId> followed = new ArrayList<>();
-        TreeSet<NodeId> peers = new TreeSet<>();
+        Set<Membership> memberships = new HashSet<>();
         for (LocalGroup group : store.groups()) {
             GroupStatus status = group.status();
             GroupId id = group.id();
@@ -247,13 +275,19 @@ public final class PlacementLoop {
             } else if (!status.members().isEmpty()) {
                 followed.add(id);
             }
-            peers.addAll(status.members().all());
+            memberships.add(status.members());
             LocalGroup.TransferRequest request = group.lastTransferRequest();
             if (request != null) {
                 transferRequests.put(id, request);
             }
         }
-        return new StoreReport(env.node(), led, followed, pins(), List.copyOf(peers));
+        List<NodeId> peers =
+                memberships.stream()
+                        .flatMap(members -> members.all().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return new StoreReport(env.node(), led, followed, pins(), peers);
     }
 
     private List<StoreReport.Pin> pins() {

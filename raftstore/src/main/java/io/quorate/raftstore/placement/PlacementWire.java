@@ -60,6 +60,7 @@ final class PlacementWire {
         out.putBoolean(stats.hasRoom());
         out.putBoolean(stats.hasSpareRoom());
         out.putBoolean(stats.isStopping());
+        out.putLong(stats.reportStamp());
         out.putVarLong(greeting.revision());
         ClusterMap map = greeting.map();
         out.putBoolean(map != null);
@@ -77,7 +78,8 @@ final class PlacementWire {
                         in.getBoolean(),
                         in.getBoolean(),
                         in.getBoolean(),
-                        in.getBoolean()),
+                        in.getBoolean(),
+                        in.getLong()),
                 in.getVarLong(),
                 in.getBoolean() ? ClusterMap.read(in) : null);
     }

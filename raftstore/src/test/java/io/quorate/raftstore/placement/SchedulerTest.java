@@ -243,7 +243,8 @@ class SchedulerTest {
                                     : record,
                             liveness,
                             true,
-                            new Greeting.Stats(0, 0, 0, false, !node.contains("#"), true, false)));
+                            new Greeting.Stats(
+                                    0, 0, 0, false, !node.contains("#"), true, false, 0)));
         }
         return new Roster(nodes);
     }
