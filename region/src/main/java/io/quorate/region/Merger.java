@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,17 +50,28 @@ final class Merger {
     private final RegionLeaders leaders;
     private final Merges merges;
     private final SplitConfig config;
-    private final Map<RegionId, Long> dueNanos = new ConcurrentHashMap<>();
+    private final GroupFeed.Reader changes;
+
+    /// The next check of each region that is led here. A running merge postpones its own target only.
+    private final Map<RegionId, Turn> turns = new ConcurrentHashMap<>();
+
+    private final Set<Turn> queue =
+            new ConcurrentSkipListSet<>(
+                    Comparator.comparingLong(Turn::dueNanos).thenComparing(Turn::region));
+
+    private record Turn(RegionId region, long dueNanos) {}
 
     /// @param replicas a live view
     Merger(
             Env env,
             Map<RegionId, RegionReplica> replicas,
+            GroupFeed.Reader changes,
             RegionLeaders leaders,
             Merges merges,
             SplitConfig config) {
         this.env = env;
         this.replicas = replicas;
+        this.changes = changes;
         this.leaders = leaders;
         this.merges = merges;
         this.config = config;
@@ -79,6 +92,7 @@ final class Merger {
     }
 
     void round(MergePolicy policy) {
+        changes.take().forEach(group -> schedule(new RegionId(group.value())));
         long beganNanos = env.clock().nanos();
         Set<RegionId> taken = new HashSet<>();
         List<Tasks.Task> running = new ArrayList<>();
@@ -100,26 +114,41 @@ final class Merger {
         }
     }
 
-    /// The idle regions whose turn it is, longest waiting first.
+    /// A region has a turn while it is led here.
+    private void schedule(RegionId id) {
+        RegionReplica replica = replicas.get(id);
+        if (replica == null) {
+            cancel(id);
+        } else if (!replica.isLeading()) {
+            cancel(id);
+            replica.seekPartner(null);
+        } else if (!turns.containsKey(id)) {
+            postpone(replica.descriptor(), 0);
+        }
+    }
+
+    /// The idle regions whose turn it is, longest waiting first. The others are postponed until they can be idle.
     private List<RegionReplica> due(long nowNanos) {
-        record Due(RegionReplica replica, long lateNanos) {}
-        dueNanos.keySet().retainAll(replicas.keySet());
-        List<Due> due = new ArrayList<>();
-        replicas.forEach((id, replica) -> {
-            if (idleNanos(replica) < config.mergeIdleNanos()) {
+        List<RegionReplica> due = new ArrayList<>();
+        for (Turn turn : queue) {
+            if (turn.dueNanos() > nowNanos || due.size() == CHECKS_PER_ROUND) {
+                break;
+            }
+            RegionReplica replica = replicas.get(turn.region());
+            if (replica == null) {
+                continue;
+            }
+            long idleNanos = idleNanos(replica);
+            if (idleNanos >= config.mergeIdleNanos()) {
+                due.add(replica);
+            } else {
                 replica.seekPartner(null);
-                return;
+                postpone(
+                        replica.descriptor(),
+                        idleNanos < 0 ? 1 : config.mergeIdleNanos() - idleNanos);
             }
-            long lateNanos = nowNanos - dueNanos.computeIfAbsent(id, _ -> nowNanos);
-            if (lateNanos >= 0) {
-                due.add(new Due(replica, lateNanos));
-            }
-        });
-        return due.stream()
-                .sorted(Comparator.comparingLong(Due::lateNanos).reversed())
-                .limit(CHECKS_PER_ROUND)
-                .map(Due::replica)
-                .toList();
+        }
+        return due;
     }
 
     /// The merge to run now, if any. Neighbours on different nodes are left to placement first.
@@ -162,7 +191,7 @@ final class Merger {
             Merges.Outcome outcome = merges.merge(replica, target, source, leader);
             replica.seekPartner(null);
             switch (outcome) {
-                case MERGED -> dueNanos.remove(target.id());
+                case MERGED -> postpone(target, 0);
                 case NOT_READY -> checkLater(target);
                 case ABORTED -> checkSoon(target);
             }
@@ -211,6 +240,16 @@ final class Merger {
     }
 
     private void postpone(RegionDescriptor region, long nanos) {
-        dueNanos.put(region.id(), env.clock().nanos() + nanos);
+        cancel(region.id());
+        Turn turn = new Turn(region.id(), env.clock().nanos() + nanos);
+        turns.put(region.id(), turn);
+        queue.add(turn);
+    }
+
+    private void cancel(RegionId region) {
+        Turn turn = turns.remove(region);
+        if (turn != null) {
+            queue.remove(turn);
+        }
     }
 }

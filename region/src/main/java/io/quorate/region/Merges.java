@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionHeader;
@@ -19,9 +20,12 @@ import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.RegionReplica;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -46,6 +50,11 @@ final class Merges {
     /// The targets that a thread of this store works on.
     private final Set<RegionId> active = ConcurrentHashMap.newKeySet();
 
+    private final GroupFeed.Reader changes;
+
+    /// The regions that may be in a merge. Owned by the thread that calls [#recover].
+    private final SortedSet<RegionId> unsettled = new TreeSet<>();
+
     enum Outcome {
         MERGED,
         /// Some store is down, behind or busy. Nothing was begun.
@@ -59,7 +68,9 @@ final class Merges {
             StorageEngine engine,
             TimestampOracle oracle,
             Map<RegionId, RegionReplica> replicas,
+            GroupFeed.Reader changes,
             RegionLeaders leaders) {
+        this.changes = changes;
         this.env = env;
         this.engine = engine;
         this.oracle = oracle;
@@ -97,15 +108,20 @@ final class Merges {
 
     /// Aborts the merges that earlier leaders left, and those whose source could not be thawed at once.
     void recover() {
-        replicas.forEach((id, replica) -> {
-            if (replica.isLeading() && replica.mergeState().attempt() != null && active.add(id)) {
+        changes.take().forEach(group -> unsettled.add(new RegionId(group.value())));
+        for (Iterator<RegionId> each = unsettled.iterator(); each.hasNext(); ) {
+            RegionId id = each.next();
+            RegionReplica replica = replicas.get(id);
+            if (replica == null || !replica.isLeading() || replica.mergeState().attempt() == null) {
+                each.remove();
+            } else if (active.add(id)) {
                 try {
                     abort(replica);
                 } finally {
                     active.remove(id);
                 }
             }
-        });
+        }
     }
 
     /// Answers [ReshapeRequest.Log].

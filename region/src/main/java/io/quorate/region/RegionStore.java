@@ -28,10 +28,14 @@ import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.closed.QuietRegions;
+import io.quorate.region.closed.TimestampCloser;
+import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.known.MemoCache;
 import io.quorate.region.known.RowCache;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
+import io.quorate.region.replica.Deadline;
 import io.quorate.region.replica.MergedReplicas;
 import io.quorate.region.replica.RegionRecords;
 import io.quorate.region.replica.RegionReplica;
@@ -49,6 +53,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,6 +71,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
 
     private static final Logger log = LoggerFactory.getLogger(RegionStore.class);
     private static final long REPORT_NANOS = 1_000_000_000L;
+    private static final long READ_INDEX_NANOS = 500_000_000L;
 
     private final Env env;
     private final RaftStore groups;
@@ -121,7 +127,6 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         this.oracle = oracle;
         birth = new StoreBirth(engine);
         monitor = new EngineMonitor(env, engine);
-        closer = new TimestampCloser(env, oracle, replicas);
         throttle = new WriteThrottle(env, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
         flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
@@ -145,7 +150,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         merged,
                         new ReentrantReadWriteLock(),
                         sweepLoop,
-                        options.garbageMin());
+                        options.garbageMin(),
+                        groups.changes(),
+                        groups.requests(),
+                        new AtomicLong());
+        closer = new TimestampCloser(context, replicas);
     }
 
     /// Makes the first region, which holds all keys, with these replicas. Every one of them is told
@@ -189,7 +198,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
         env.network().serve(RegionServices.LOCATE, (_, range) -> locate(range));
-        env.network().serve(RegionServices.READ_INDEX, (_, request) -> closer.readIndexes(request));
+        env.network().serve(RegionServices.READ_INDEX, (_, request) -> readIndex(request));
+        QuietRegions quiet = new QuietRegions(context, replicas);
+        env.network().serve(RegionServices.CLOSE, (_, request) -> quiet.close(request));
         env.network().serve(RegionServices.STATUS, (_, range) -> status(range));
     }
 
@@ -198,7 +209,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     public RegionRouter manage(RegionManagement management) {
         RegionDirectory.serve(env);
         DirectoryReporter reporter =
-                new DirectoryReporter(env, () -> locate(KeyRange.ALL), management.directoryHost());
+                new DirectoryReporter(
+                        env,
+                        groups.changes().reader(),
+                        this::locationOf,
+                        management.directoryHost());
         repeat("region-report", REPORT_NANOS, reporter::report);
         throttle.listen();
         repeat(
@@ -206,7 +221,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 WriteThrottle.ANNOUNCE_NANOS,
                 () -> throttle.announce(management.nodes()));
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
-        Splitter splitter = new Splitter(env, replicas, management);
+        Splitter splitter = new Splitter(env, groups, replicas, management);
         repeat("region-split", management.split().roundNanos(), splitter::round);
         RegionRouter router = new RegionRouter(env, this, management.nodes(), management);
         serveMerges(management, splitter, new RegionLeaders(env, router));
@@ -222,8 +237,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private void serveMerges(
             RegionManagement management, Splitter splitter, RegionLeaders leaders) {
         SplitConfig config = management.split();
-        Merges merges = new Merges(env, engine, oracle, replicas, leaders);
-        Merger merger = new Merger(env, replicas, leaders, merges, config);
+        Merges merges =
+                new Merges(env, engine, oracle, replicas, groups.changes().reader(), leaders);
+        Merger merger =
+                new Merger(env, replicas, groups.changes().reader(), leaders, merges, config);
         env.network().serve(Neighbour.SERVICE, (_, region) -> merger.describe(region));
         env.network()
                 .serve(
@@ -241,7 +258,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 new StaleReplicas(
                         env,
                         groups,
-                        replicas,
+                        closer.awake(),
                         merged,
                         management.directoryHost(),
                         this::discardUnopened);
@@ -340,6 +357,22 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         return found;
     }
 
+    private @Nullable RegionLocation locationOf(RegionId id) {
+        RegionReplica replica = replicas.get(id);
+        return replica == null ? null : new RegionLocation(replica.descriptor(), replica.leader());
+    }
+
+    private long readIndex(ReadIndexRequest request) {
+        RegionReplica replica = replicas.get(request.header().region());
+        return replica == null
+                ? 0
+                : replica.readIndex(
+                        request.header(),
+                        request.range(),
+                        request.read(),
+                        Deadline.in(env, READ_INDEX_NANOS));
+    }
+
     private List<RegionStatus> status(KeyRange range) {
         RegionReplica replica = closed ? null : replicaOf(range.start());
         if (replica == null) {
@@ -402,6 +435,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         @Override
         public void destroyed(RegionId region) {
             replicas.remove(region);
+            groups.changes().mark(region.group());
             log.info("left region={}", region);
         }
 
@@ -469,6 +503,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         votersFrom(region.replicas(), origin.leader()),
                         replica.stateMachine()));
         replicas.put(region.id(), replica);
+        groups.changes().mark(region.id().group());
         if (replica.isSweepBehind()) {
             sweepLoop.wanted(region.id());
         }
@@ -544,6 +579,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         ? groups.joinFresh(id.group(), replica.stateMachine())
                         : groups.join(id.group(), replica.stateMachine()));
         replicas.put(id, replica);
+        groups.changes().mark(id.group());
         log.info("joined region={}", id);
     }
 

@@ -4,14 +4,20 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.RaftStore;
+import io.quorate.raftstore.api.GroupFeed;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.RegionReplica;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,18 +29,40 @@ final class Splitter {
     private final Env env;
     private final Map<RegionId, RegionReplica> replicas;
     private final RegionManagement management;
+    private final GroupFeed.Reader changes;
+    private final GroupFeed.Reader requests;
+
+    /// The replicas that have load, or have not led for long enough to tell.
+    private final Map<RegionId, RegionReplica> loaded = new LinkedHashMap<>();
+
+    /// The regions that changed since their size was last found in order.
+    private final SortedSet<RegionId> unmeasured = new TreeSet<>();
+
     private long lastRoundNanos;
 
     /// @param replicas a live view
-    Splitter(Env env, Map<RegionId, RegionReplica> replicas, RegionManagement management) {
+    Splitter(
+            Env env,
+            RaftStore groups,
+            Map<RegionId, RegionReplica> replicas,
+            RegionManagement management) {
         this.env = env;
-
+        changes = groups.changes().reader();
+        requests = groups.requests().reader();
         this.replicas = replicas;
         this.management = management;
         lastRoundNanos = env.clock().nanos();
     }
 
     void round() {
+        for (GroupId group : changes.take()) {
+            RegionId id = new RegionId(group.value());
+            loaded.compute(id, (_, _) -> replicas.get(id));
+            unmeasured.add(id);
+        }
+        requests.take()
+                .forEach(group ->
+                        loaded.computeIfAbsent(new RegionId(group.value()), replicas::get));
         try {
             splitByLoad();
             splitBySize();
@@ -70,15 +98,17 @@ final class Splitter {
         long nanos = now - lastRoundNanos;
         lastRoundNanos = now;
         Map<RegionDescriptor, ByteSlice> hot = new LinkedHashMap<>();
-        for (RegionReplica replica : replicas.values()) {
+        for (Iterator<RegionReplica> each = loaded.values().iterator(); each.hasNext(); ) {
+            RegionReplica replica = each.next();
             RegionDescriptor region = replica.descriptor();
             // With one replica the load has nowhere to go.
             long limit =
                     region.replicas().size() > 1 ? management.split().requestsPerSecondMax() : 0;
             ByteSlice key = replica.load().endRound(nanos, limit);
-            replica.load()
-                    .countIdleness(
-                            nanos, replica.isLeading(), management.split().idlePerSecondMax());
+            if (replica.load()
+                    .countIdleness(replica.isLeading(), management.split().idlePerSecondMax())) {
+                each.remove();
+            }
             if (key != null) {
                 hot.put(region, key);
             }
@@ -87,20 +117,27 @@ final class Splitter {
     }
 
     private void splitBySize() {
-        for (RegionReplica replica : replicas.values()) {
+        for (Iterator<RegionId> each = unmeasured.iterator(); each.hasNext(); ) {
             Cancellation.check();
-            if (replica.isLeading()) {
-                RegionDescriptor region = replica.descriptor();
-                List<ByteSlice> keys =
-                        replica.size()
-                                .splitKeys(
-                                        () -> replica.descriptor().range(),
-                                        management.split().regionBytesMax());
-                if (!keys.isEmpty()) {
-                    split(region, keys, "size");
-                }
+            RegionReplica replica = replicas.get(each.next());
+            if (replica == null || !replica.isLeading() || !splitIfLarge(replica)) {
+                each.remove();
             }
         }
+    }
+
+    /// Returns whether the region was too large.
+    private boolean splitIfLarge(RegionReplica replica) {
+        RegionDescriptor region = replica.descriptor();
+        List<ByteSlice> keys =
+                replica.size()
+                        .splitKeys(
+                                () -> replica.descriptor().range(),
+                                management.split().regionBytesMax());
+        if (!keys.isEmpty()) {
+            split(region, keys, "size");
+        }
+        return !keys.isEmpty();
     }
 
     /// A split that is refused, because the region changed meanwhile, is found necessary again.

@@ -54,7 +54,7 @@ final class StaleReplicas {
 
     private record Suspect(RegionDescriptor region, Progress progress) {}
 
-    /// @param replicas a live view
+    /// @param replicas a live view of those that are not quiet: the others have a leader
     StaleReplicas(
             Env env,
             RaftStore groups,

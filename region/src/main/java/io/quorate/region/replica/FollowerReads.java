@@ -12,7 +12,6 @@ import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.route.RegionServices;
 import io.quorate.tso.api.Timestamp;
 import java.util.Collections;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Answers a read on any replica, with what the leader would answer.
@@ -66,17 +65,16 @@ record FollowerReads(
         if (leader == null || leader.equals(env.node()) || deadline.leftNanos() == 0) {
             return false;
         }
-        ReadIndexRequest request =
-                new ReadIndexRequest(read, List.of(new ReadIndexRequest.Span(header, range)));
+        ReadIndexRequest request = new ReadIndexRequest(read, header, range);
         if (!(env.network().call(leader, RegionServices.READ_INDEX, request, deadline.leftNanos())
-                        instanceof CallResult.Answered<List<Long>>(List<Long> indexes))
-                || indexes.getFirst() == 0) {
+                        instanceof CallResult.Answered<Long>(Long index))
+                || index == 0) {
             return false;
         }
-        if (machine.appliedIndex() < indexes.getFirst()) {
+        if (machine.appliedIndex() < index) {
             // Has the leader say at once what is committed, and waits until that is applied.
             group.readIndexAnywhere().await(env, deadline.leftNanos());
         }
-        return machine.appliedIndex() >= indexes.getFirst();
+        return machine.appliedIndex() >= index;
     }
 }

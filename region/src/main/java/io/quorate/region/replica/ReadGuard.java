@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// so a new leader that asks the oracle is past all of them.
 final class ReadGuard {
     private final AtomicLong newestRead;
+    private final AtomicLong floor;
+    private final Runnable onPublish;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// One-phase commits on their way, by key; the latches allow one per key. Guarded by `lock`.
@@ -31,7 +33,11 @@ final class ReadGuard {
     /// How many keys are published, to spare readers the lock when there are none.
     private volatile int publishedKeys;
 
-    ReadGuard(Timestamp newestRead) {
+    /// @param floor the newest read of the whole store; see [io.quorate.region.closed]
+    /// @param onPublish how a reader of the whole store learns of a commit
+    ReadGuard(Timestamp newestRead, AtomicLong floor, Runnable onPublish) {
+        this.floor = floor;
+        this.onPublish = onPublish;
         this.newestRead = new AtomicLong(newestRead.value());
     }
 
@@ -68,7 +74,11 @@ final class ReadGuard {
     }
 
     Timestamp newestRead() {
-        return new Timestamp(newestRead.get());
+        return new Timestamp(Math.max(newestRead.get(), floor.get()));
+    }
+
+    boolean hasPublications() {
+        return publishedKeys > 0;
     }
 
     Publication publish(List<ByteSlice> keys) {
@@ -80,6 +90,7 @@ final class ReadGuard {
         } finally {
             lock.unlock();
         }
+        onPublish.run();
         return publication;
     }
 

@@ -7,11 +7,14 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.GroupId;
+import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
@@ -21,7 +24,6 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.command.CheckSecondaryLocksCommand;
 import io.quorate.region.command.CheckTxnStatusCommand;
 import io.quorate.region.command.CommitCommand;
@@ -39,6 +41,7 @@ import io.quorate.region.split.RegionLoad;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,13 +58,14 @@ public final class RegionReplica {
     private static final long HAND_OVER_NANOS = 1_000_000_000L;
 
     private final ReplicaContext context;
+    private final GroupId groupId;
     private final RegionMachine machine;
     private final Sweeper sweeper;
     private final Leadership leadership = new Leadership();
     private final LockWaiters waiters = new LockWaiters();
     private final ReadGuard guard;
     private final ClosedTimestamp closed;
-    private final RegionLoad load = new RegionLoad();
+    private final RegionLoad load;
     private volatile @Nullable Opened opened;
 
     /// What exists only together with the group.
@@ -76,7 +80,9 @@ public final class RegionReplica {
     public RegionReplica(
             ReplicaContext context, RegionDescriptor descriptor, Timestamp newestRead) {
         this.context = context;
-        guard = new ReadGuard(newestRead);
+        groupId = descriptor.id().group();
+        load = new RegionLoad(context.env().clock());
+        guard = new ReadGuard(newestRead, context.readFloor(), this::markChanged);
         machine = new RegionMachine(context, descriptor, new MachineListener());
         sweeper = new Sweeper(context, machine);
         closed = new ClosedTimestamp(machine::appliedIndex);
@@ -136,7 +142,10 @@ public final class RegionReplica {
     }
 
     public void seekPartner(@Nullable RegionId neighbour) {
-        machine.seekPartner(neighbour);
+        if (!Objects.equals(neighbour, machine.partner())) {
+            machine.seekPartner(neighbour);
+            markChanged();
+        }
     }
 
     /// Has the group apply a step of a merge, if it is led from here. True once that is done, even if the step was void.
@@ -196,7 +205,9 @@ public final class RegionReplica {
 
     /// Looks up how much of the region the engine made durable.
     public void refreshDurableIndex() {
-        machine.refreshDurableIndex();
+        if (machine.durableIndex() < machine.appliedIndex()) {
+            machine.refreshDurableIndex();
+        }
     }
 
     /// Whether something is left to [sweep][#sweep].
@@ -223,6 +234,7 @@ public final class RegionReplica {
         leadership.end();
         waiters.rerouteAll(new RegionError.ServerBusy("the store is closing"));
         machine.known().forgetAll();
+        markChanged();
     }
 
     /// @param timeoutNanos for latches, quorum and disk; waits for locks are not counted
@@ -233,6 +245,7 @@ public final class RegionReplica {
         }
         if (isLeading()) {
             load.count(request);
+            context.requests().mark(groupId);
         }
         try {
             return answer(open, request, timeoutNanos);
@@ -262,9 +275,24 @@ public final class RegionReplica {
     }
 
     /// See [ReadPipeline#readIndex].
-    public long readIndex(ReadIndexRequest.Span span, Timestamp read, Deadline deadline) {
+    public long readIndex(RegionHeader header, KeyRange range, Timestamp read, Deadline deadline) {
         Opened open = opened;
-        return open == null ? 0 : open.reads.readIndex(span.header(), span.range(), read, deadline);
+        return open == null ? 0 : open.reads.readIndex(header, range, read, deadline);
+    }
+
+    /// The lease, if no commit is on its way and the log ends at `index`; else null. In this order: a commit is in the log
+    /// before its publication ends, and a new term before its lease begins.
+    public @Nullable LeaderLease leaseIfQuietAt(long index) {
+        Opened open = opened;
+        if (open == null || guard.hasPublications()) {
+            return null;
+        }
+        LeaderLease lease = open.group.lease();
+        return open.group.status().lastIndex() == index ? lease : null;
+    }
+
+    private void markChanged() {
+        context.changes().mark(groupId);
     }
 
     private RegionReply answer(Opened open, RegionRequest request, long timeoutNanos) {
@@ -477,12 +505,14 @@ public final class RegionReplica {
         @Override
         public void written(long bytes) {
             context.written().add(bytes);
+            markChanged();
         }
 
         @Override
         public void divided(List<RegionDescriptor> newRegions) {
             context.metrics().splits().increment();
             load.wasSplit();
+            markChanged();
             Leadership.Reign reign = leadership.current();
             if (reign != null) {
                 reign.held().keepOnly(machine.descriptor().range());
@@ -527,6 +557,7 @@ public final class RegionReplica {
 
         @Override
         public void replaced() {
+            markChanged();
             Opened open = opened;
             if (open != null) {
                 waiters.rerouteAll(open.routing.epochNotMatch());
@@ -559,6 +590,7 @@ public final class RegionReplica {
                     waiters.rerouteAll(new RegionError.NotLeader(follower.leader()));
                 }
             }
+            markChanged();
         }
     }
 }

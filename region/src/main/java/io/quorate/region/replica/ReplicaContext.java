@@ -1,6 +1,7 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.env.Env;
+import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionId;
@@ -11,6 +12,7 @@ import io.quorate.region.known.RowCache;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /// What a replica needs of its store.
@@ -25,6 +27,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 /// @param installs shared while a snapshot is installed, exclusive while a page is swept
 /// @param sweeps told which regions have something to delete
 /// @param garbageMin how many records are worth that at least
+/// @param changes marked when a replica's state changes, and before a commit chooses its timestamp
+/// @param requests marked when a leader gets a request
+/// @param readFloor the timestamp up to which every region of the store counts as read
 public record ReplicaContext(
         Env env,
         StorageEngine engine,
@@ -40,7 +45,10 @@ public record ReplicaContext(
         MergedReplicas merged,
         ReadWriteLock installs,
         Sweeps sweeps,
-        long garbageMin) {
+        long garbageMin,
+        GroupFeed changes,
+        GroupFeed requests,
+        AtomicLong readFloor) {
 
     /// Takes what comes and goes. The regions a split made: they are in the engine and wait to be opened. Must not block.
     public interface Births {

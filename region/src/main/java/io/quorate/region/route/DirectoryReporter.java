@@ -3,10 +3,14 @@ package io.quorate.region.route;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.GroupFeed;
+import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionLocation;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,34 +24,39 @@ public final class DirectoryReporter {
     private static final int QUIET_ROUNDS_MAX = 10;
 
     private final Env env;
-    private final Supplier<List<RegionLocation>> replicas;
+    private final GroupFeed.Reader changes;
+    private final Function<RegionId, @Nullable RegionLocation> replicas;
     private final Supplier<@Nullable NodeId> host;
-    private final Set<RegionLocation> reported = new HashSet<>();
+    private final Map<RegionId, RegionLocation> led = new HashMap<>();
+    private final Map<RegionId, RegionLocation> unreported = new TreeMap<>();
     private @Nullable NodeId lastHost;
     private long lastIncarnation;
     private int quietRounds;
 
+    /// @param replicas gives null for a region that has no replica here
     public DirectoryReporter(
-            Env env, Supplier<List<RegionLocation>> replicas, Supplier<@Nullable NodeId> host) {
+            Env env,
+            GroupFeed.Reader changes,
+            Function<RegionId, @Nullable RegionLocation> replicas,
+            Supplier<@Nullable NodeId> host) {
         this.env = env;
+        this.changes = changes;
         this.replicas = replicas;
         this.host = host;
     }
 
     /// One round. What is not acknowledged is sent again in the next.
     public void report() {
+        changes.take().forEach(group -> update(new RegionId(group.value())));
         NodeId target = host.get();
         if (target == null) {
             return;
         }
         if (!target.equals(lastHost)) {
             lastHost = target;
-            reported.clear();
+            unreported.putAll(led);
         }
-        List<RegionLocation> led =
-                replicas.get().stream().filter(each -> env.node().equals(each.leader())).toList();
-        reported.retainAll(new HashSet<>(led));
-        List<RegionLocation> news = led.stream().filter(each -> !reported.contains(each)).toList();
+        List<RegionLocation> news = List.copyOf(unreported.values());
         if (news.isEmpty() && ++quietRounds < QUIET_ROUNDS_MAX) {
             return;
         }
@@ -62,10 +71,20 @@ public final class DirectoryReporter {
             }
             if (incarnation != lastIncarnation) {
                 lastIncarnation = incarnation;
-                reported.clear();
+                unreported.putAll(led);
             }
-            reported.addAll(page);
+            page.forEach(location -> unreported.remove(location.region().id()));
             from += page.size();
         } while (from < news.size());
+    }
+
+    private void update(RegionId id) {
+        RegionLocation location = replicas.apply(id);
+        if (location == null || !env.node().equals(location.leader())) {
+            led.remove(id);
+            unreported.remove(id);
+        } else if (!location.equals(led.put(id, location))) {
+            unreported.put(id, location);
+        }
     }
 }

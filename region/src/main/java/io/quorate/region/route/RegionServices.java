@@ -6,6 +6,7 @@ import io.quorate.region.api.RegionLocation;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.region.codec.CloseRequest;
 import io.quorate.region.codec.ReadIndexRequest;
 import io.quorate.region.codec.RegionCodecs;
 import java.util.List;
@@ -33,8 +34,12 @@ public final class RegionServices {
             new Service<>("region-status", RegionCodecs.LOCATE_REQUEST, RegionCodecs.STATUS_REPLY);
 
     /// For reads on followers.
-    public static final Service<ReadIndexRequest, List<Long>> READ_INDEX =
-            new Service<>("region-read-index", ReadIndexRequest.CODEC, ReadIndexRequest.REPLY);
+    public static final Service<ReadIndexRequest, Long> READ_INDEX =
+            new Service<>("region-read-index", ReadIndexRequest.CODEC, RegionCodecs.NUMBER);
+
+    /// For stale reads.
+    public static final Service<CloseRequest, CloseRequest.Reply> CLOSE =
+            new Service<>("region-close", CloseRequest.CODEC, CloseRequest.REPLY);
 
     private RegionServices() {}
 }

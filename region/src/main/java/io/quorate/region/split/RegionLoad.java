@@ -1,6 +1,7 @@
 package io.quorate.region.split;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Clock;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +31,16 @@ public final class RegionLoad {
     /// A new leader knows the load after so many rounds.
     private static final int MEASURED_ROUNDS = 3;
 
-    private final AtomicLong idleNanos = new AtomicLong();
+    private final Clock clock;
     private final AtomicInteger ledRounds = new AtomicInteger();
     private final LongAdder requests = new LongAdder();
     private volatile @Nullable BlockingQueue<Span> sampling;
     private volatile long perSecond;
+
+    /// Whether it was split or busy in the last round.
+    private volatile boolean isBusy;
+
+    private volatile long idleSinceNanos;
 
     /// Owned by the thread that calls [#endRound], as `counted`.
     private final List<List<Span>> hotRounds = new ArrayList<>(0);
@@ -51,6 +56,11 @@ public final class RegionLoad {
         boolean isFrom(ByteSlice key) {
             return first.compareTo(key) >= 0;
         }
+    }
+
+    public RegionLoad(Clock clock) {
+        this.clock = clock;
+        idleSinceNanos = clock.nanos();
     }
 
     public void count(RegionRequest request) {
@@ -70,17 +80,25 @@ public final class RegionLoad {
 
     /// For how long the region was neither split nor busy, as far as this replica saw; -1 until it has led for some rounds.
     public long idleNanos() {
-        return ledRounds.get() < MEASURED_ROUNDS ? -1 : idleNanos.get();
+        if (ledRounds.get() < MEASURED_ROUNDS) {
+            return -1;
+        }
+        return isBusy ? 0 : clock.nanos() - idleSinceNanos;
     }
 
     public void wasSplit() {
-        idleNanos.set(0);
+        idleSinceNanos = clock.nanos();
+        isBusy = true;
     }
 
-    /// After [#endRound], with the same time.
-    public void countIdleness(long nanos, boolean isLeading, long idlePerSecondMax) {
+    /// After [#endRound]. Returns whether rounds can be left out until the next request or change of role.
+    public boolean countIdleness(boolean isLeading, long idlePerSecondMax) {
         ledRounds.updateAndGet(rounds -> isLeading ? Math.min(rounds + 1, MEASURED_ROUNDS) : 0);
-        idleNanos.updateAndGet(idle -> perSecond > idlePerSecondMax ? 0 : idle + nanos);
+        if (perSecond > idlePerSecondMax) {
+            idleSinceNanos = clock.nanos();
+        }
+        isBusy = perSecond > idlePerSecondMax;
+        return perSecond == 0 && (!isLeading || ledRounds.get() == MEASURED_ROUNDS);
     }
 
     /// Returns a key to split at, or null.

@@ -105,6 +105,26 @@ class RegionCodecsTest {
     }
 
     @Test
+    void closingIsReadBack() {
+        RegionHeader header = new RegionHeader(REGION.id(), REGION.epoch());
+        CloseRequest.Cursor cursor = new CloseRequest.Cursor(-7, 300);
+        checkReadBack(
+                ReadIndexRequest.CODEC,
+                new ReadIndexRequest(new Timestamp(8), header, REGION.range()));
+        checkReadBack(
+                CloseRequest.CODEC, new CloseRequest(new Timestamp(8), cursor, List.of(header)));
+        checkReadBack(
+                CloseRequest.REPLY,
+                new CloseRequest.Reply(
+                        cursor,
+                        true,
+                        List.of(REGION.id()),
+                        List.of(
+                                new CloseRequest.Answer(0, false),
+                                new CloseRequest.Answer(1_000, true))));
+    }
+
+    @Test
     void locatingIsReadBack() {
         checkReadBack(RegionCodecs.LOCATE_REQUEST, new KeyRange(KEY, null));
         checkReadBack(

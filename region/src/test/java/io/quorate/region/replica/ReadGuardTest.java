@@ -6,13 +6,14 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ReadGuardTest {
     private static final ByteSlice A = ByteSlice.utf8("a");
     private static final ByteSlice M = ByteSlice.utf8("m");
 
-    private final ReadGuard guard = new ReadGuard(Timestamp.ZERO);
+    private final ReadGuard guard = new ReadGuard(Timestamp.ZERO, new AtomicLong(), () -> {});
 
     @Test
     void newestReadNeverFalls() {
