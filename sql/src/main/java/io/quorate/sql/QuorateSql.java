@@ -341,11 +341,13 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         logins.setInitialPassword(password, replaces);
     }
 
-    /// Does what the first login would wait for. Throws while the cluster does not answer.
+    /// Does what the first login would wait for. Throws while the cluster does not answer. The optimizer
+    /// goes on loading in the background.
     public void prepareLogins() {
         schemas.refresh();
         logins.storeInitialPassword();
         upgradeCatalog();
+        env.tasks().startLoop("load-optimizer", services.planner()::load);
     }
 
     /// False while anybody can log in as the first superuser.

@@ -1,5 +1,6 @@
 package io.quorate.sql.optimize;
 
+import com.google.common.base.Suppliers;
 import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
@@ -16,6 +17,7 @@ import io.quorate.sql.plan.ScalarCompiler;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Plans bound statements. Immutable and shared by all sessions.
@@ -23,7 +25,9 @@ public final class Planner {
     private final Statistics statistics;
     private final Set<PlannerRule> rules;
     private final StageChoice stages;
-    private final Rewriter rewriter;
+
+    /// Made at its first use: Calcite's rules take most of a second to load, and the fast path needs none.
+    private final Supplier<Rewriter> rewriter;
 
     public Planner() {
         this(Statistics.ANALYZED, EnumSet.allOf(PlannerRule.class));
@@ -31,15 +35,27 @@ public final class Planner {
 
     /// @param rules the optimizations to use
     public Planner(Statistics statistics, Set<PlannerRule> rules) {
-        this(statistics, rules, StageChoice.AUTO, new Rewriter(rules, statistics));
+        this(
+                statistics,
+                rules,
+                StageChoice.AUTO,
+                Suppliers.memoize(() -> new Rewriter(rules, statistics)));
     }
 
     private Planner(
-            Statistics statistics, Set<PlannerRule> rules, StageChoice stages, Rewriter rewriter) {
+            Statistics statistics,
+            Set<PlannerRule> rules,
+            StageChoice stages,
+            Supplier<Rewriter> rewriter) {
         this.statistics = statistics;
         this.rules = rules;
         this.stages = stages;
         this.rewriter = rewriter;
+    }
+
+    /// Does what the first statement that needs Calcite would wait for.
+    public void load() {
+        Rewriter _ = rewriter.get();
     }
 
     /// The same planner with another setting of `distributed_queries`.

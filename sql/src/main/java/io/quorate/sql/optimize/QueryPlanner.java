@@ -29,6 +29,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementScope {
     private final Statistics statistics;
     private final Set<PlannerRule> rules;
-    private final Rewriter rewriter;
+    private final Supplier<Rewriter> rewriter;
     private final PlanBuilder builder;
     private final Map<Integer, Double> commonTableRows = new HashMap<>();
     private final Map<Rel, CostedPlan> laterals = new IdentityHashMap<>(2);
@@ -49,7 +50,7 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
     QueryPlanner(
             Statistics statistics,
             Set<PlannerRule> rules,
-            Rewriter rewriter,
+            Supplier<Rewriter> rewriter,
             StageChoice stages,
             Function<BoundStatement, PlanNode> changes) {
         this.statistics = statistics;
@@ -130,10 +131,13 @@ final class QueryPlanner implements ScalarCompiler.SubqueryPlanner, StatementSco
             return fast;
         }
         usedCalcite = true;
+        // First, so that all threads initialize Calcite's classes in the same order and cannot
+        // deadlock there.
+        Rewriter loaded = rewriter.get();
         try {
             PlanSearch search = new PlanSearch(rules, this);
             RelNode logical = new ToCalcite(search.cluster(), statistics).convert(query);
-            return search.cheapest(rewriter.rewrite(logical), firstRowOnly, builder);
+            return search.cheapest(loaded.rewrite(logical), firstRowOnly, builder);
         } catch (RuntimeException failure) {
             // Calcite wraps what a rule throws, such as a cancellation.
             for (Throwable cause : Throwables.getCausalChain(failure)) {
