@@ -12,9 +12,7 @@ import io.quorate.common.metrics.Metrics;
 /// A node's environment in which only nodes of the same founding hear each other.
 public record ClusterEnv(Env outer, Network network) implements Env {
     public static Env of(Env outer, Charter charter) {
-        return charter.id() == 0
-                ? outer
-                : new ClusterEnv(outer, new ClusterNetwork(outer.network(), charter.id()));
+        return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()));
     }
 
     @Override

@@ -1,20 +1,30 @@
 package io.quorate.raftstore.founding;
 
+import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /// Services and topics under names that hold the number of the founding. A node of another one serves
-/// none of them and listens to none.
+/// none of them and listens to none. Number 0 leaves the names as they are.
+///
+/// All traffic of a running node passes here, whatever the transport, so it is also counted here.
 final class ClusterNetwork implements Network {
     private final Network outer;
+    private final NodeId self;
     private final String suffix;
+    private final LongAdder calls;
+    private final LongAdder messages;
     private final ConcurrentHashMap<String, Service<?, ?>> services = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<String, Topic<?>> topics = new ConcurrentHashMap<>();
 
-    ClusterNetwork(Network outer, long founding) {
-        this.outer = outer;
-        this.suffix = "@" + Long.toString(founding, Character.MAX_RADIX);
+    ClusterNetwork(Env env, long founding) {
+        outer = env.network();
+        self = env.node();
+        suffix = founding == 0 ? "" : "@" + Long.toString(founding, Character.MAX_RADIX);
+        calls = env.metrics().counter("quorate_network_calls_total");
+        messages = env.metrics().counter("quorate_network_messages_total");
     }
 
     @Override
@@ -30,11 +40,17 @@ final class ClusterNetwork implements Network {
     @Override
     public <Q, R> CallResult<R> call(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
+        if (!to.equals(self)) {
+            calls.increment();
+        }
         return outer.call(to, own(service), request, timeoutNanos);
     }
 
     @Override
     public <M> void send(NodeId to, Topic<M> topic, M message) {
+        if (!to.equals(self)) {
+            messages.increment();
+        }
         outer.send(to, own(topic), message);
     }
 
