@@ -46,8 +46,18 @@ final class Bank {
         return accounts * OPENING_BALANCE;
     }
 
-    /// Makes the tables anew and spreads them over the nodes.
-    void create(Connection connection) throws SQLException {
+    /// False for PostgreSQL, which has neither regions nor optimistic transactions.
+    static boolean isQuorate(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT version()")) {
+            return rows.next() && rows.getString(1).contains("Quorate");
+        }
+    }
+
+    /// Makes the tables anew.
+    ///
+    /// @param spread whether to split them and spread them over the nodes
+    void create(Connection connection, boolean spread) throws SQLException {
         connection.setAutoCommit(true);
         try (Statement statement = connection.createStatement()) {
             statement.execute("DROP TABLE IF EXISTS bank_account");
@@ -58,8 +68,10 @@ final class Bank {
                     "CREATE TABLE bank_ledger (id BIGINT PRIMARY KEY, source BIGINT NOT NULL,"
                             + " target BIGINT NOT NULL, amount BIGINT NOT NULL)");
             statement.execute("INSERT INTO bank_account VALUES " + openingRows());
-            split(statement, "bank_account", accountSplits());
-            split(statement, "bank_ledger", LongStream.of(workers / 2 * IDS_PER_WORKER));
+            if (spread) {
+                split(statement, "bank_account", accountSplits());
+                split(statement, "bank_ledger", LongStream.of(workers / 2 * IDS_PER_WORKER));
+            }
         }
     }
 

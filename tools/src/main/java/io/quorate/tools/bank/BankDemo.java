@@ -1,5 +1,6 @@
 package io.quorate.tools.bank;
 
+import io.quorate.tools.bank.BankConfig.TransactionMode;
 import io.quorate.tools.bank.TransferLog.Fate;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,6 +40,7 @@ public final class BankDemo {
     private final Findings brokenThreads = new Findings();
     private final RunClock clock = new RunClock();
     private DemoNodes.@Nullable Console console;
+    private boolean isQuorate;
 
     public BankDemo(BankConfig config, DemoNodes server, PrintWriter out) {
         this.config = config;
@@ -125,7 +127,12 @@ public final class BankDemo {
 
     private void createBank(BankCluster cluster) throws SQLException {
         try (Connection connection = DriverManager.getConnection(cluster.urls().getFirst())) {
-            bank.create(connection);
+            isQuorate = Bank.isQuorate(connection);
+            if (!isQuorate && config.modes().contains(TransactionMode.OPTIMISTIC)) {
+                throw new IllegalStateException(
+                        "only Quorate has optimistic transactions; add --mode pessimistic for this server");
+            }
+            bank.create(connection, isQuorate);
         }
     }
 
@@ -134,9 +141,11 @@ public final class BankDemo {
         out.flush();
         List<Pools> pools = new ArrayList<>();
         int clients = config.workers() + AUDITORS;
-        config.modes()
-                .forEach(mode ->
-                        pools.add(new Pools(cluster.urls(), mode, config.isolation(), clients)));
+        for (TransactionMode mode : config.modes()) {
+            pools.add(
+                    new Pools(
+                            cluster.urls(), isQuorate ? mode : null, config.isolation(), clients));
+        }
         try {
             runThreads(cluster, pools);
             return judge(cluster, pools.getFirst());
@@ -159,7 +168,8 @@ public final class BankDemo {
         for (int auditor = 1; auditor < AUDITORS; auditor++) {
             threads.add(start("auditor-" + auditor, auditor(pools.getFirst())));
         }
-        threads.add(start("live-line", new LiveLine(out, cluster.urls(), tally, shown, clock)));
+        List<String> withMetrics = isQuorate ? cluster.urls() : List.of();
+        threads.add(start("live-line", new LiveLine(out, withMetrics, tally, shown, clock)));
         if (cluster instanceof NodeProcesses nodes) {
             FaultSchedule faults = new FaultSchedule(nodes, config.outages(), log, tally, clock);
             threads.add(start("outages", faults));

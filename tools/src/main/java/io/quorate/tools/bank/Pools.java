@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /// Connections of one transaction mode: a HikariCP pool for each node. A node whose connection failed
 /// is left out for a moment, so that its clients go to the others.
@@ -21,8 +22,9 @@ final class Pools implements AutoCloseable {
     private final List<HikariDataSource> pools = new ArrayList<>();
     private final AtomicLongArray avoidUntilNanos;
 
+    /// @param mode null for a server without that setting
     /// @param clients how many threads ask for connections at the same time
-    Pools(List<String> urls, TransactionMode mode, Isolation isolation, int clients) {
+    Pools(List<String> urls, @Nullable TransactionMode mode, Isolation isolation, int clients) {
         long now = System.nanoTime();
         avoidUntilNanos = new AtomicLongArray(urls.size());
         for (int node = 0; node < urls.size(); node++) {
@@ -32,14 +34,16 @@ final class Pools implements AutoCloseable {
     }
 
     private static HikariDataSource open(
-            String url, TransactionMode mode, Isolation isolation, int clients) {
+            String url, @Nullable TransactionMode mode, Isolation isolation, int clients) {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
         config.setMaximumPoolSize(clients);
         config.setMinimumIdle(0);
         config.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
         config.setInitializationFailTimeout(-1);
-        config.setConnectionInitSql("SET transaction_mode = '" + mode.setting() + "'");
+        if (mode != null) {
+            config.setConnectionInitSql("SET transaction_mode = '" + mode.setting() + "'");
+        }
         config.setTransactionIsolation("TRANSACTION_" + isolation.name());
         config.setIsolateInternalQueries(true);
         config.setAutoCommit(false);
