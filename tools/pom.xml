@@ -9,12 +9,12 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-tools</artifactId>
-  <description>The bank demo and the sqllogictest runner: JDBC clients that the command line starts.</description>
+  <description>The bank demo, the TPC-C-like workload and the sqllogictest runner: JDBC clients that the command line starts.</description>
 
   <dependencies>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
   </dependencies>
 </project>

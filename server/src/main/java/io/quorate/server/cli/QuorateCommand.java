@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
             DemoCommand.class,
             LabCommand.class,
             SltCommand.class,
+            TpccCommand.class,
             RehearseCommand.class,
             CommandLine.HelpCommand.class
         },
