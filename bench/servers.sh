@@ -1,12 +1,15 @@
 # Sourced by the benchmarks that talk to servers: PostgreSQL with two synchronous standbys on $pg_port and
 # Quorate with three nodes on $q_port, both empty, in folders that are gone when the script ends. Both have
 # two durable copies of three before they answer a commit.
+#
+# A script that sets `kept` to a folder before it sources this file gets the servers of its last run there, with
+# their data and ports.
 
 topology=${TOPOLOGY:-one} # one: three nodes in one process; three: a process each
 pgbin=${PGBIN:-/usr/lib/postgresql/15/bin}
 quorate=${QUORATE:-./quorate} # or the command of another build
 
-work=$(mktemp -d "${TMPDIR:-/tmp}/quorate-bench.XXXXXX")
+work=${kept:-$(mktemp -d "${TMPDIR:-/tmp}/quorate-bench.XXXXXX")}
 chmod 755 "$work"
 started=()
 
@@ -14,20 +17,27 @@ as_postgres() { # PostgreSQL refuses to run as root
   if [ "$(id -u)" = 0 ]; then runuser -u postgres -- "$@"; else "$@"; fi
 }
 
-finish() {
-  local folder pid
-  for folder in s1 s2 p; do
-    if [ -e "$work/$folder/postmaster.pid" ]; then
-      as_postgres "$pgbin/pg_ctl" -D "$work/$folder" -m immediate -s stop || true
-    fi
-  done
+stop_quorate() {
+  local pid
   for pid in "${started[@]:-}"; do
     if [ -n "$pid" ]; then kill "$pid" 2>/dev/null || true; fi
   done
   for pid in "${started[@]:-}"; do
     while [ -n "$pid" ] && kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
   done
-  rm -rf "$work"
+  started=()
+}
+
+finish() {
+  local folder mode=immediate
+  if [ -n "${kept:-}" ]; then mode=fast; fi
+  for folder in s1 s2 p; do
+    if [ -e "$work/$folder/postmaster.pid" ]; then
+      as_postgres "$pgbin/pg_ctl" -D "$work/$folder" -m "$mode" -s stop || true
+    fi
+  done
+  stop_quorate
+  if [ -z "${kept:-}" ]; then rm -rf "$work"; fi
 }
 trap finish EXIT
 
@@ -52,7 +62,7 @@ ask() { # port database statement
   psql -qXAt -h 127.0.0.1 -p "$1" -U quorate -d "$2" -c "$3"
 }
 
-start_postgres() {
+create_postgres() {
   local n
   pg_port=$(free_ports 3)
   if [ "$(id -u)" = 0 ]; then chown postgres "$work"; fi
@@ -77,6 +87,19 @@ S
   ask "$pg_port" postgres "create database quorate"
   ask "$pg_port" postgres "alter system set synchronous_standby_names = 'ANY 1 (s1, s2)'"
   ask "$pg_port" postgres "select pg_reload_conf()" >/dev/null
+  echo "$pg_port" >"$work/p.port"
+}
+
+start_postgres() {
+  local n=0 folder
+  if [ -e "$work/p.port" ]; then
+    pg_port=$(<"$work/p.port")
+    for folder in p s1 s2; do
+      as_postgres "$pgbin/pg_ctl" -D "$work/$folder" -o "-p $((pg_port + n++))" -l "$work/$folder.log" -s -w start
+    done
+  else
+    create_postgres
+  fi
   until [ "$(ask "$pg_port" postgres \
       "select count(*) from pg_stat_replication where sync_state = 'quorum'")" = 2 ]; do
     sleep 0.2
@@ -92,8 +115,9 @@ start_node() { # number; of three processes
 }
 
 start_quorate() {
-  local n
-  q_port=$(free_ports 6)
+  local n pid
+  if [ -z "${kept:-}" ] || [ ! -e "$work/q.port" ]; then free_ports 6 >"$work/q.port"; fi
+  q_port=$(<"$work/q.port")
   "$quorate" --version >/dev/null # builds on first use
   if [ "$topology" = one ]; then
     "$quorate" start --data "$work/q" --pg-port "$q_port" >"$work/q.log" 2>&1 &
@@ -101,8 +125,12 @@ start_quorate() {
   else
     for n in 1 2 3; do start_node "$n"; done
   fi
-  until ask "$q_port" quorate "select 1" >/dev/null 2>&1; do
-    kill -0 "${started[0]}" || { cat "$work"/q*.log >&2; exit 1; }
-    sleep 0.2
+  for n in 0 1 2; do
+    until ask "$((q_port + n))" quorate "select 1" >/dev/null 2>&1; do
+      for pid in "${started[@]}"; do
+        kill -0 "$pid" || { cat "$work"/q*.log >&2; exit 1; }
+      done
+      sleep 0.2
+    done
   done
 }

@@ -1,0 +1,143 @@
+"""A running system, known by its ports, and what it consumes."""
+
+import os
+import re
+import subprocess
+import time
+from pathlib import Path
+from typing import NamedTuple
+
+POSTGRES = "PostgreSQL"
+QUORATE = "Quorate"
+HOST = "127.0.0.1"
+TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
+
+# Counters of /metrics. They are read through SQL, which needs no further ports.
+COUNTERS = {
+    "calls": "quorate_network_calls_total",
+    "messages": "quorate_network_messages_total",
+    "fsyncs": "quorate_raftstore_fsyncs_total",
+}
+
+
+class Failure(Exception):
+    """A client failed or a check of the data did."""
+
+
+def run(command: list[str], stdin: str = "", env: dict[str, str] | None = None) -> str:
+    done = subprocess.run(command, input=stdin, env=env, text=True, capture_output=True)
+    if done.returncode != 0:
+        raise Failure(f"{' '.join(command)}\n{done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def login(port: int) -> list[str]:
+    """The options of psql and pgbench."""
+    return ["-h", HOST, "-p", str(port), "-U", "quorate"]
+
+
+def psql(port: int, script: str) -> str:
+    return run(["psql", "-qXAt", "-v", "ON_ERROR_STOP=1", *login(port), "quorate"], script).strip()
+
+
+class System:
+    def __init__(self, ports: str) -> None:
+        """For PostgreSQL, the ports after the first are standbys: they count for CPU time but get no clients."""
+        if not re.fullmatch(r"[\d ]+", ports):
+            raise Failure(f"ports are numbers with spaces between them, not '{ports}'")
+        every_port = [int(port) for port in ports.split()]
+        self.pids = {_listener(port) for port in every_port}
+        self.is_quorate = QUORATE in psql(every_port[0], "select version()")
+        self.name = QUORATE if self.is_quorate else POSTGRES
+        self.ports = every_port if self.is_quorate else every_port[:1] * 3
+
+    def sql(self, script: str) -> str:
+        return psql(self.ports[0], script)
+
+    def expect(self, query: str, expected: object) -> None:
+        answer = self.sql(query)
+        if answer != str(expected):
+            raise Failure(f"{self.name} answers {answer} instead of {expected} to: {query}")
+
+    def url(self) -> str:
+        hosts = ",".join(f"{HOST}:{port}" for port in dict.fromkeys(self.ports))
+        return f"postgresql://quorate@{hosts}/quorate"
+
+    def spread(self, clients: int) -> list[tuple[int, int]]:
+        """A port and a number of clients for each client process. PostgreSQL gets three processes too."""
+        return [(port, len(range(n, clients, len(self.ports)))) for n, port in enumerate(self.ports[:clients])]
+
+    def resident_bytes(self) -> int:
+        pages = sum(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
+        return pages * os.sysconf("SC_PAGE_SIZE")
+
+    def counters(self) -> dict[str, int]:
+        """Summed over the nodes. A build that lacks a counter has no entry for it."""
+        sums: dict[str, int] = {}
+        for port in self.ports if self.is_quorate else []:
+            rows = psql(port, "select name, value from quorate_internal.metrics").splitlines()
+            values = dict(row.split("|") for row in rows)
+            for key, metric in COUNTERS.items():
+                if metric in values:
+                    sums[key] = sums.get(key, 0) + int(values[metric])
+        return sums
+
+
+class Usage(NamedTuple):
+    seconds: float
+    cpu_seconds: float  # of the server's processes
+    other_cpu_seconds: float  # of neither the server nor its clients
+    counters: dict[str, int]
+
+
+class Meter:
+    """Measures what a system uses from now until `stop`. Reading the counters is outside the CPU time."""
+
+    def __init__(self, system: System) -> None:
+        self._system = system
+        self._counters = system.counters()
+        self._clocks = self._read_clocks()
+
+    def stop(self) -> Usage:
+        seconds, server, clients, machine = (now - before for now, before in zip(self._read_clocks(), self._clocks))
+        counters = {key: value - self._counters[key] for key, value in self._system.counters().items()}
+        return Usage(seconds, server, max(0.0, machine - server - clients), counters)
+
+    def _read_clocks(self) -> tuple[float, float, float, float]:
+        return time.monotonic(), _cpu_seconds(self._system.pids), _cpu_seconds({os.getpid()}), _machine_cpu_seconds()
+
+
+def _listener(port: int) -> int:
+    found = re.search(r"pid=(\d+)", run(["ss", "-Hltnp", f"sport = :{port}"]))
+    if not found:
+        raise Failure(f"no process that this user can see listens on port {port}")
+    return int(found[1])
+
+
+def _cpu_seconds(pids: set[int]) -> float:
+    """Of these processes and their children, running or ended."""
+    before = _family_ticks(pids)
+    while True:  # a child that ends during a scan would count twice or not at all
+        now = _family_ticks(pids)
+        if now.keys() == before.keys():
+            return sum(now.values()) / TICKS_PER_SECOND
+        before = now
+
+
+def _family_ticks(pids: set[int]) -> dict[int, int]:
+    ticks = {}
+    for pid in (int(name) for name in os.listdir("/proc") if name.isdecimal()):
+        try:
+            fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+        except (FileNotFoundError, ProcessLookupError):
+            continue
+        if pid in pids or int(fields[1]) in pids:
+            ticks[pid] = sum(map(int, fields[11:15]))  # utime, stime, cutime, cstime
+    if not pids <= ticks.keys():
+        raise Failure(f"server process {min(pids - ticks.keys())} has ended")
+    return ticks
+
+
+def _machine_cpu_seconds() -> float:
+    user, nice, system, _, _, irq, softirq, steal = map(int, Path("/proc/stat").read_text().split()[1:9])
+    return (user + nice + system + irq + softirq + steal) / TICKS_PER_SECOND
