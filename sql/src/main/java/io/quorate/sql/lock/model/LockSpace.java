@@ -2,9 +2,10 @@ package io.quorate.sql.lock.model;
 
 /// A family of locks with a lease of its own on each node.
 public enum LockSpace {
-    /// Short, since a dead node delays schema changes that long. Its locks guard only work inside the database, which
-    /// the commit checks, so a late renewal loses nothing unless the host has revoked the lease meanwhile.
-    TABLES(0, 3_000, 2_500),
+    /// Short, since a dead node delays schema changes that long, plus an election if it was the host. Its locks guard only
+    /// work inside the database, which the commit checks, so a late renewal loses nothing unless the host has revoked the
+    /// lease meanwhile.
+    TABLES(0, 2_500, 2_000),
 
     /// Long enough for an election. Its locks may guard work outside the database, so their sessions are ended before
     /// the host can revoke the lease.
