@@ -69,9 +69,11 @@
     <!-- true runs the longer forms of tests that have one; -Pfull sets it. -->
     <quorate.full>false</quorate.full>
     <!-- Test JVMs live for a minute or two. Without the JIT's top tier they need far less CPU, so modules whose
-         tests start no node processes and no parallel seeds run two at a time. -->
+         tests start no node processes and no parallel seeds run two at a time. tests/sim is the exception. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.forks>1</test.forks>
+    <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay, except in sql. -->
+    <compiler.jit>-XX:TieredStopAtLevel=1</compiler.jit>
     <!-- What every test JVM gets: the simulator's one reflection, and native code without a warning. -->
     <test.jvm>${test.jit} -Xmx2g -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
@@ -182,8 +184,10 @@
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J${compiler.jit}</arg>
+            <!-- Verifying the classes of Error Prone takes a tenth of a small module's time. -->
+            <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+            <arg>-J-XX:-BytecodeVerificationRemote</arg>
             <arg>-J-XX:+UseParallelGC</arg>
             <arg>-J-Xms512m</arg>
           </compilerArgs>

@@ -11,7 +11,12 @@
   <artifactId>quorate-sql</artifactId>
   <description>Lexer, parser, binder, planner, executor, catalog.</description>
 
-  <properties><test.forks>2</test.forks></properties>
+  <properties>
+    <compiler.jit>-XX:TieredStopAtLevel=4</compiler.jit>
+    <test.forks>2</test.forks>
+    <!-- SessionScriptTest takes longest. If it starts late, the other fork idles. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>

@@ -25,8 +25,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Node processes of tests live for seconds: the second compiler would never earn its time. -->
-          <environmentVariables><QUORATE_JAVA_OPTS>-XX:TieredStopAtLevel=1</QUORATE_JAVA_OPTS></environmentVariables>
+          <!-- Node processes of tests live for seconds: the second compiler would never earn its time, and
+               the other suites have verified the same classes. -->
+          <environmentVariables><QUORATE_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</QUORATE_JAVA_OPTS></environmentVariables>
         </configuration>
       </plugin>
       <!-- Tests named *IT run the tarball, so they come after the package phase. -->
