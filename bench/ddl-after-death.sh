@@ -2,7 +2,7 @@
 # How long after the SIGKILL of one of three processes is a schema change done? The node that is killed leads the
 # oracle or does not, and has a session that is idle or has written to another table in an open transaction.
 #
-#   bench/ddl-after-death.sh         2 rounds of the four cases: about three minutes
+#   bench/ddl-after-death.sh         2 rounds of the four cases: about two minutes
 #   ROUNDS=1 bench/ddl-after-death.sh
 #
 # Needs psql, python3, and Maven for the build. Prints a Markdown table. Fails if a change fails or takes over 5 s.
