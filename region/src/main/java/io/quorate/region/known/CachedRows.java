@@ -1,83 +1,89 @@
 package io.quorate.region.known;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.tso.api.Timestamp;
-import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a region's replica that somebody read by their keys, and nobody changed or locked since.
+/// A replica's write-through cache of *heads*: the locks and newest versions of a key, as opaque bytes. Keys that were
+/// asked for alone are in the [RowCache], ranges that were scanned in [CachedSpans].
 ///
-/// A row is kept only if nothing at all was written to the region from before the reader's snapshot until then, and
-/// nothing newer was there than what he sees: then it is the newest there is. Whoever writes counts up first and
-/// removes what he changes afterwards, so a row that was kept a moment before goes as well.
+/// A write updates the heads after the engine and before anybody hears that it is applied. A single key's head is added
+/// only if nothing was written to the region since before its reader's snapshot; the writer counts up first, so it
+/// finds a head that was added a moment before.
 public final class CachedRows {
     private final RowCache cache;
+    private final CachedSpans spans;
 
     /// Odd while the engine is being written to.
     private final AtomicLong writes = new AtomicLong();
 
     private volatile int owner;
 
-    /// Whether there ever was a row.
+    /// Whether there ever was a single key's head.
     private volatile boolean isUsed;
-
-    /// No version in the region is newer, unless it is being written.
-    private volatile Timestamp newest = Timestamp.MAX;
 
     CachedRows(RowCache cache) {
         this.cache = cache;
+        spans = new CachedSpans(cache.spanBudget());
         owner = cache.newOwner();
     }
 
-    void beginWrite(Supplier<? extends Collection<ByteSlice>> keys) {
-        writes.incrementAndGet();
-        if (isUsed) {
-            keys.get().forEach(cache::remove);
-        }
+    public CachedSpans spans() {
+        return spans;
     }
 
-    void endWrite(Timestamp newestVersion) {
-        newest = newestVersion;
+    void beginWrite() {
+        writes.incrementAndGet();
+    }
+
+    /// @param updates by key; asked for only if anything is cached
+    void endWrite(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
+        if (isUsed || !spans.isEmpty()) {
+            Map<ByteSlice, ? extends HeadUpdate> byKey = updates.get();
+            int current = owner;
+            byKey.forEach((key, update) -> cache.update(current, key, update));
+            spans.update(byKey);
+        }
         writes.incrementAndGet();
     }
 
     void forgetAll() {
         owner = cache.newOwner();
+        spans.clear();
     }
 
     /// Before a snapshot is taken.
     public Look look() {
-        return new Look(writes.get(), owner, newest);
+        return new Look(writes.get(), owner);
     }
 
     /// What a reader finds, and may add, who takes his snapshot after this.
     public final class Look {
         private final long writesBefore;
         private final int ownerBefore;
-        private final Timestamp newestBefore;
 
-        private Look(long writesBefore, int ownerBefore, Timestamp newestBefore) {
+        private Look(long writesBefore, int ownerBefore) {
             this.writesBefore = writesBefore;
             this.ownerBefore = ownerBefore;
-            this.newestBefore = newestBefore;
         }
 
-        private boolean isCurrent() {
-            return writes.get() == writesBefore;
+        /// Whether nothing was written since, so that the heads found so far are those of the snapshot.
+        public boolean isCurrent() {
+            return writesBefore % 2 == 0 && writes.get() == writesBefore && owner == ownerBefore;
         }
 
-        /// The value of a key at `read`; null if it is not known here, or there is none.
-        public @Nullable ByteSlice get(ByteSlice key, Timestamp read) {
-            return isUsed ? cache.get(owner, key, read.value()) : null;
+        /// The head of a key as of now, which may be later than the snapshot; null if it is not cached.
+        public @Nullable ByteSlice get(ByteSlice key) {
+            return isUsed ? cache.get(owner, key) : null;
         }
 
-        /// Remembers the value that a reader at `read` saw of a key without a lock, unless it may not be the newest.
-        public void keep(ByteSlice key, ByteSlice value, Timestamp read) {
-            if (writesBefore % 2 == 0 && isCurrent() && !newestBefore.isAfter(read)) {
+        /// Caches the head that the snapshot has, unless it may not be the newest.
+        public void keep(ByteSlice key, ByteSlice head) {
+            if (isCurrent()) {
                 isUsed = true;
-                cache.put(ownerBefore, key, value, newestBefore.value(), this::isCurrent);
+                cache.put(ownerBefore, key, head, this::isCurrent);
             }
         }
     }

@@ -39,7 +39,7 @@ public final class KnownRows {
         rows = new CachedRows(rowCache);
     }
 
-    /// Those that were read by their keys.
+    /// Those that were read by their keys or in short scans.
     public CachedRows rows() {
         return rows;
     }
@@ -54,7 +54,7 @@ public final class KnownRows {
     /// @param keys asked for only if it matters, maybe later; always the same
     public void beginWrite(Supplier<? extends Collection<ByteSlice>> keys) {
         Changes changes = new Changes(keys);
-        rows.beginWrite(changes::keys);
+        rows.beginWrite();
         lock.lock();
         try {
             underway = changes;
@@ -98,9 +98,9 @@ public final class KnownRows {
 
     /// What was about to change has changed.
     ///
-    /// @param newest no version in the region is newer
-    public void endWrite(Timestamp newest) {
-        rows.endWrite(newest);
+    /// @param updates to cached heads, by key; asked for only if it matters
+    public void endWrite(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
+        rows.endWrite(updates);
         lock.lock();
         try {
             underway = null;

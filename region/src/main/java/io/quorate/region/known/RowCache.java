@@ -13,12 +13,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Single rows of all regions of a store, packed into few arrays: as objects they would take four times the memory,
+/// The heads of single keys of all regions of a store, packed into few arrays: as objects they would take four times the memory,
 /// and the collector's time.
 ///
 /// It is divided by the keys' hashes. Each part is written like a log in a circle, so a new row takes the place of the
 /// oldest, and finds its rows by a table of their positions. Rows have [owners][#newOwner]: to forget all rows of one
 /// is to go on as another. The arrays go before the heap is short of room.
+///
+/// A third of its memory is the budget for [CachedSpans].
 public final class RowCache {
     /// Larger rows are not worth their room.
     static final int ROW_BYTES_MAX = 4 << 10;
@@ -31,6 +33,7 @@ public final class RowCache {
     private static final int ROW_BYTES_MIN = 64;
 
     private static final int TABLE_SHARE = 5;
+    private static final int SPAN_SHARE = 3;
 
     /// Among so many places of the table a row has its own.
     private static final int WAYS = 8;
@@ -38,21 +41,22 @@ public final class RowCache {
     /// A place in the table: 16 bits of the key's hash above the row's position; 0 where there is none.
     private static final int POSITION_BITS = 48;
 
-    /// What stands before key and value: owner, lengths, timestamp.
-    private static final int HEAD_BYTES = 16;
+    /// What stands before key and value: owner and lengths.
+    private static final int HEADER_BYTES = 8;
 
     private static final VarHandle INTS =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONGS =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final List<Part> parts = new ArrayList<>();
+    private final SpanBudget spanBudget;
     private final AtomicInteger owners = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    /// @param bytesMax about so much memory in all; nothing is cached where that is less than 1.3 MB
+    /// @param bytesMax about so much memory in all; no single key is cached where that is less than 2 MB
     public RowCache(long bytesMax) {
-        long ofRows = bytesMax - bytesMax / TABLE_SHARE;
+        spanBudget = new SpanBudget(bytesMax / SPAN_SHARE);
+        long ofKeys = bytesMax - bytesMax / SPAN_SHARE;
+        long ofRows = ofKeys - ofKeys / TABLE_SHARE;
         int segments = Math.toIntExact(ofRows / PARTS / SEGMENT_BYTES);
         for (int i = 0; i < PARTS && segments > 0; i++) {
             parts.add(new Part(segments));
@@ -61,7 +65,11 @@ public final class RowCache {
 
     /// What its arrays take, those included that the heap was short of and took back.
     public long bytes() {
-        return bytes.get();
+        return bytes.get() + spanBudget.bytes();
+    }
+
+    SpanBudget spanBudget() {
+        return spanBudget;
     }
 
     /// One that has no rows yet.
@@ -69,31 +77,44 @@ public final class RowCache {
         return owners.incrementAndGet();
     }
 
-    /// The owner's row with that key; null if it is not here, or was changed after `read`.
-    @Nullable ByteSlice get(int owner, ByteSlice key, long read) {
+    /// The owner's row with that key; null if it is not here.
+    @Nullable ByteSlice get(int owner, ByteSlice key) {
         if (parts.isEmpty()) {
             return null;
         }
         int hash = key.hashCode();
-        return partOf(hash).get(owner, key, hash, read);
+        return partOf(hash).get(owner, key, hash);
     }
 
-    /// @param since from when on the key has this value
-    /// @param isCurrent asked at a moment from which on [#remove] finds the row
-    void put(int owner, ByteSlice key, ByteSlice value, long since, Current isCurrent) {
-        int length = HEAD_BYTES + key.length() + value.length();
-        if (!parts.isEmpty() && length <= ROW_BYTES_MAX) {
+    /// @param isCurrent asked at a moment from which on [#update] finds the row
+    void put(int owner, ByteSlice key, ByteSlice value, Current isCurrent) {
+        if (!parts.isEmpty() && fits(key, value)) {
             int hash = key.hashCode();
-            partOf(hash).put(owner, key, hash, value, since, isCurrent);
+            partOf(hash).put(owner, key, hash, value, isCurrent);
         }
     }
 
-    /// Removes the row with that key, whoever owns it; and another now and then.
-    void remove(ByteSlice key) {
-        if (!parts.isEmpty()) {
-            int hash = key.hashCode();
-            partOf(hash).remove(hash);
+    /// Changes the owner's row with that key, if it is here. One thread at a time for each owner.
+    void update(int owner, ByteSlice key, HeadUpdate update) {
+        if (parts.isEmpty()) {
+            return;
         }
+        int hash = key.hashCode();
+        Part part = partOf(hash);
+        ByteSlice before = part.get(owner, key, hash);
+        if (before == null) {
+            return;
+        }
+        ByteSlice after = update.apply(before);
+        if (after != null && fits(key, after)) {
+            part.put(owner, key, hash, after, () -> true);
+        } else {
+            part.remove(hash);
+        }
+    }
+
+    private static boolean fits(ByteSlice key, ByteSlice value) {
+        return HEADER_BYTES + key.length() + value.length() <= ROW_BYTES_MAX;
     }
 
     private Part partOf(int hash) {
@@ -132,7 +153,7 @@ public final class RowCache {
             tableSize = Integer.highestOneBit(2 * rows - 1);
         }
 
-        @Nullable ByteSlice get(int owner, ByteSlice key, int hash, long read) {
+        @Nullable ByteSlice get(int owner, ByteSlice key, int hash) {
             lock.lock();
             try {
                 if (table == null) {
@@ -145,9 +166,7 @@ public final class RowCache {
                         byte[] segment = segmentAt(position);
                         int at = (int) (position % SEGMENT_BYTES);
                         if (segment != null && isAt(segment, at, owner, key)) {
-                            return (long) LONGS.get(segment, at + 8) <= read
-                                    ? valueAt(segment, at)
-                                    : null;
+                            return valueAt(segment, at);
                         }
                     }
                 }
@@ -157,27 +176,20 @@ public final class RowCache {
             }
         }
 
-        void put(
-                int owner,
-                ByteSlice key,
-                int hash,
-                ByteSlice value,
-                long since,
-                Current isCurrent) {
+        void put(int owner, ByteSlice key, int hash, ByteSlice value, Current isCurrent) {
             lock.lock();
             try {
                 if (!isCurrent.get()) {
                     return;
                 }
-                int length = HEAD_BYTES + key.length() + value.length();
+                int length = HEADER_BYTES + key.length() + value.length();
                 if (used + length > current.length) {
                     beginSegment();
                 }
                 INTS.set(current, used, owner);
                 INTS.set(current, used + 4, key.length() << 16 | value.length());
-                LONGS.set(current, used + 8, since);
-                key.copyTo(current, used + HEAD_BYTES);
-                value.copyTo(current, used + HEAD_BYTES + key.length());
+                key.copyTo(current, used + HEADER_BYTES);
+                value.copyTo(current, used + HEADER_BYTES + key.length());
                 long position = number * SEGMENT_BYTES + used;
                 table()[placeFor(hash)] = (long) (hash >>> 16) << POSITION_BITS | position;
                 used += length;
@@ -262,7 +274,7 @@ public final class RowCache {
         }
 
         private static boolean isAt(byte[] segment, int at, int owner, ByteSlice key) {
-            int begin = at + HEAD_BYTES;
+            int begin = at + HEADER_BYTES;
             return (int) INTS.get(segment, at) == owner
                     && (int) INTS.get(segment, at + 4) >>> 16 == key.length()
                     && key.equals(ByteSlice.wrap(segment, begin, key.length()));
@@ -270,7 +282,7 @@ public final class RowCache {
 
         private static ByteSlice valueAt(byte[] segment, int at) {
             int lengths = (int) INTS.get(segment, at + 4);
-            int begin = at + HEAD_BYTES + (lengths >>> 16);
+            int begin = at + HEADER_BYTES + (lengths >>> 16);
             return ByteSlice.wrap(Arrays.copyOfRange(segment, begin, begin + (lengths & 0xffff)));
         }
     }

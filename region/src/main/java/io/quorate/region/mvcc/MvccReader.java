@@ -9,20 +9,27 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.known.CachedRows;
 import io.quorate.region.skip.KeyCursor;
 import io.quorate.tso.api.Timestamp;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads single keys of a region from one snapshot. Its cursor is made at the first need and used for
 /// all keys. Close it before the snapshot. Not safe for several threads.
 public final class MvccReader implements AutoCloseable {
+    /// A command with more keys reads their locks together, and would only flush the cache.
+    private static final int CACHED_KEYS_MAX = 64;
+
     private final EngineSnapshot snapshot;
     private final KeyRange range;
     private final Retention retention;
     private final @Nullable HeldLocks held;
     private @Nullable KeyCursor writes;
     private @Nullable Newest lastNewest;
+    private Map<ByteSlice, KeyHead> heads = Map.of();
 
     /// Keys whose locks were read together, and those locks; the next one asked for is at `expectedAt`.
     private List<ByteSlice> expected = List.of();
@@ -54,6 +61,27 @@ public final class MvccReader implements AutoCloseable {
         return start.isBefore(retention.collected());
     }
 
+    /// Announces the keys of a command. The heads of a few are taken from the cache, or read and offered to it.
+    ///
+    /// @param cache taken before the snapshot
+    public void expect(List<ByteSlice> keys, CachedRows.Look cache) {
+        if (keys.size() > CACHED_KEYS_MAX) {
+            expectLocksOf(keys);
+            return;
+        }
+        Map<ByteSlice, KeyHead> found = HashMap.newHashMap(keys.size());
+        for (ByteSlice key : keys) {
+            ByteSlice head = cache.get(key);
+            // A command may go on to older records, so the head has to be the snapshot's.
+            found.put(
+                    key,
+                    head != null && cache.isCurrent()
+                            ? KeyHead.decode(head)
+                            : loadHead(key, cache));
+        }
+        heads = found;
+    }
+
     /// Announces that the locks of these keys will be asked for, in that order: they are read together.
     public void expectLocksOf(List<ByteSlice> keys) {
         expected = keys;
@@ -77,6 +105,10 @@ public final class MvccReader implements AutoCloseable {
     /// Each key of a request is asked for here, so this is where one of thousands of keys is cancelled.
     private @Nullable ByteSlice storedLocks(ByteSlice key) {
         Cancellation.step();
+        KeyHead head = heads.get(key);
+        if (head != null) {
+            return head.locks();
+        }
         boolean isExpected = expectedAt < expected.size() && expected.get(expectedAt).equals(key);
         return isExpected ? expectedLocks.get(expectedAt++) : snapshot.get(Family.LOCK, key);
     }
@@ -93,25 +125,43 @@ public final class MvccReader implements AutoCloseable {
     }
 
     /// What a reader sees of a key: a lock in his way, or else the value, if there is one.
-    ///
-    /// @param isLocked whether there is a lock at all
-    public record Seen(@Nullable LockInfo blocking, @Nullable ByteSlice value, boolean isLocked) {}
+    public record Seen(@Nullable LockInfo blocking, @Nullable ByteSlice value) {}
 
     public Seen look(ByteSlice key, ReadView view) {
         LockRecord lock = lock(key);
         if (lock != null && view.isBlockedBy(lock)) {
-            return new Seen(lock.info(key), null, true);
+            return new Seen(lock.info(key), null);
         }
         return new Seen(
                 null,
                 lock != null && view.seesThrough(lock)
                         ? value(snapshot, VersionKey.prefix(key), lock)
-                        : valueAt(key, view.read()),
-                lock != null);
+                        : valueAt(key, view.read()));
+    }
+
+    /// As [#look], and offers the key's head to the cache.
+    Seen lookAndCache(ByteSlice key, ReadView view, CachedRows.Look cache) {
+        Seen seen = cache.isCurrent() ? loadHead(key, cache).seenBy(key, view) : null;
+        return seen == null ? look(key, view) : seen;
+    }
+
+    private KeyHead loadHead(ByteSlice key, CachedRows.Look cache) {
+        ByteSlice locks = storedLocks(key);
+        ByteSlice prefix = VersionKey.prefix(key);
+        Cursor cursor = writes(prefix);
+        cursor.seek(prefix);
+        KeyHead head = KeyHead.read(cursor, prefix, locks).withValueFrom(snapshot, prefix);
+        cache.keep(key, head.encode());
+        return head;
     }
 
     /// The value visible at `read`, locks aside.
     public @Nullable ByteSlice valueAt(ByteSlice key, Timestamp read) {
+        KeyHead head = heads.get(key);
+        Seen seen = head == null ? null : head.versionAt(read);
+        if (seen != null) {
+            return seen.value();
+        }
         ByteSlice prefix = VersionKey.prefix(key);
         Cursor cursor = writes(prefix);
         cursor.seek(VersionKey.withTimestamp(prefix, read));
@@ -121,6 +171,9 @@ public final class MvccReader implements AutoCloseable {
 
     /// The newest value, locks aside.
     public @Nullable ByteSlice newestValue(ByteSlice key) {
+        if (heads.containsKey(key)) {
+            return valueAt(key, Timestamp.MAX);
+        }
         Newest newest = newest(key);
         Version version = newest.version();
         if (version == null) {
@@ -139,6 +192,9 @@ public final class MvccReader implements AutoCloseable {
         if (newest.version() == null || !newest.version().at().isAfter(floor)) {
             return null;
         }
+        if (conflicts(newest.version(), mode)) {
+            return newest.version();
+        }
         Version put = null;
         Cursor cursor = writes(newest.prefix());
         for (cursor.seek(newest.prefix()); standsOn(cursor, newest.prefix()); cursor.next()) {
@@ -146,7 +202,7 @@ public final class MvccReader implements AutoCloseable {
             if (!version.at().isAfter(floor)) {
                 break;
             }
-            if (!version.isRollback() && version.record().mode().conflictsWith(mode)) {
+            if (conflicts(version, mode)) {
                 return version;
             }
             if (put == null && version.record().changesValue()) {
@@ -154,6 +210,10 @@ public final class MvccReader implements AutoCloseable {
             }
         }
         return put != null && valueAt(key, floor) == null ? put : null;
+    }
+
+    private static boolean conflicts(Version version, RowLock mode) {
+        return !version.isRollback() && version.record().mode().conflictsWith(mode);
     }
 
     /// The record that stands at exactly that timestamp.
@@ -168,6 +228,11 @@ public final class MvccReader implements AutoCloseable {
 
     /// When the key's value last changed up to `at`; zero if never.
     public Timestamp lastChange(ByteSlice key, Timestamp at) {
+        KeyHead head = heads.get(key);
+        KeyHead.Stored change = head == null ? null : head.change();
+        if (change != null && !change.at().isAfter(at)) {
+            return change.at();
+        }
         ByteSlice prefix = VersionKey.prefix(key);
         Cursor cursor = writes(prefix);
         cursor.seek(VersionKey.withTimestamp(prefix, at));
@@ -206,12 +271,23 @@ public final class MvccReader implements AutoCloseable {
         Newest known = lastNewest;
         if (known == null || !known.key().equals(key)) {
             ByteSlice prefix = VersionKey.prefix(key);
-            Cursor cursor = writes(prefix);
-            cursor.seek(prefix);
-            known = new Newest(key, prefix, standsOn(cursor, prefix) ? version(cursor) : null);
+            known = new Newest(key, prefix, firstVersion(key, prefix));
             lastNewest = known;
         }
         return known;
+    }
+
+    private @Nullable Version firstVersion(ByteSlice key, ByteSlice prefix) {
+        KeyHead head = heads.get(key);
+        if (head != null) {
+            KeyHead.Stored newest = head.newest();
+            return newest == null
+                    ? null
+                    : new Version(newest.at(), WriteRecord.decode(newest.bytes()));
+        }
+        Cursor cursor = writes(prefix);
+        cursor.seek(prefix);
+        return standsOn(cursor, prefix) ? version(cursor) : null;
     }
 
     private record Newest(ByteSlice key, ByteSlice prefix, @Nullable Version version) {}

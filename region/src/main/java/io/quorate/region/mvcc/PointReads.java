@@ -30,37 +30,35 @@ public final class PointReads {
             ReadView view,
             CachedRows.Look look) {
         List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
-        List<ByteSlice> unknown = new ArrayList<>();
+        List<MvccReader.@Nullable Seen> cached = new ArrayList<>(keys.size());
+        List<ByteSlice> unknown = new ArrayList<>(0);
         for (ByteSlice key : keys) {
-            ByteSlice cached = look.get(key, view.read());
-            values.add(cached);
-            if (cached == null) {
+            // The head may be newer than the snapshot, so a key is judged by one of them alone.
+            ByteSlice head = look.get(key);
+            MvccReader.Seen seen = head == null ? null : KeyHead.decode(head).seenBy(key, view);
+            cached.add(seen);
+            if (seen == null) {
                 unknown.add(key);
             }
         }
-        int read = 0;
         long bytes = 0;
         try (MvccReader reader = new MvccReader(snapshot, region)) {
             if (!unknown.isEmpty()) {
                 reader.expectLocksOf(unknown);
             }
-            while (read < keys.size() && (read == 0 || bytes < bytesMax)) {
-                ByteSlice value = values.get(read);
-                if (value == null) {
-                    MvccReader.Seen seen = reader.look(keys.get(read), view);
-                    if (seen.blocking() != null) {
-                        return new Found(seen.blocking(), List.of());
-                    }
-                    value = seen.value();
-                    values.set(read, value);
-                    if (value != null && !seen.isLocked()) {
-                        look.keep(keys.get(read), value, view.read());
-                    }
+            while (values.size() < keys.size() && (values.isEmpty() || bytes < bytesMax)) {
+                MvccReader.Seen seen = cached.get(values.size());
+                if (seen == null) {
+                    seen = reader.lookAndCache(keys.get(values.size()), view, look);
                 }
+                if (seen.blocking() != null) {
+                    return new Found(seen.blocking(), List.of());
+                }
+                ByteSlice value = seen.value();
+                values.add(value);
                 bytes += value == null ? 0 : value.length();
-                read++;
             }
         }
-        return new Found(null, values.subList(0, read));
+        return new Found(null, values);
     }
 }

@@ -20,6 +20,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.region.known.CachedRows;
 import io.quorate.region.known.KnownRows;
+import io.quorate.region.mvcc.CachedScan;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.PointReads;
 import io.quorate.region.mvcc.ProgramFeed;
@@ -142,13 +143,13 @@ final class ReadPipeline {
                         return new RegionError.KeyNotInRegion(machine.descriptor());
                     }
                     RangeScan.Page page =
-                            RangeScan.scan(
-                                    snapshot,
-                                    here,
-                                    request.reverse(),
-                                    request.limit(),
-                                    request.bytesMax(),
-                                    view);
+                            new CachedScan(
+                                            machine.known().rows().spans(),
+                                            snapshot,
+                                            here,
+                                            request.reverse(),
+                                            view)
+                                    .page(request.limit(), request.bytesMax(), context.engine());
                     return rows(page, here, request);
                 });
     }

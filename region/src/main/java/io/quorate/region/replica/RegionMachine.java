@@ -19,6 +19,7 @@ import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
+import io.quorate.region.mvcc.HeadUpdates;
 import io.quorate.region.mvcc.Retention;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.replica.RegionRecords.Applied;
@@ -27,6 +28,7 @@ import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
@@ -392,7 +394,7 @@ final class RegionMachine implements StateMachine {
             applied = reached;
             members = snapshot.members();
             known.forgetAll();
-            known.endWrite(reached.newest());
+            known.endWrite(Map::of);
             replacements.incrementAndGet();
         } finally {
             merged.shared().unlock();
@@ -442,7 +444,7 @@ final class RegionMachine implements StateMachine {
         known.dead().beginWrite(batch.writes);
         engine.write(batch.writes);
         known.dead().endWrite();
-        known.endWrite(batch.applied.newest());
+        known.endWrite(() -> HeadUpdates.of(batch.writes));
         if (batch.movesRows) {
             known.forgetAll();
         }

@@ -23,6 +23,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.WriteCommand;
+import io.quorate.region.known.CachedRows;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
@@ -285,6 +286,7 @@ final class WritePipeline {
             if (refusal != null) {
                 return new Judged(ready, WriteCommand.Outcome.unchanged(refusal));
             }
+            CachedRows.Look cached = machine.known().rows().look();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
                             new MvccReader(
@@ -292,7 +294,7 @@ final class WritePipeline {
                                     machine.descriptor().range(),
                                     machine.retention(),
                                     held)) {
-                reader.expectLocksOf(keys);
+                reader.expect(keys, cached);
                 WriteCommand.Outcome outcome = ready.evaluate(reader);
                 guard.read(outcome.read());
                 if (publication != null

@@ -26,6 +26,7 @@ import io.quorate.tso.api.Timestamp;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -225,7 +226,7 @@ class DeadSpansTest {
 
         void end() {
             known.dead().endWrite();
-            known.endWrite(now());
+            known.endWrite(Map::of);
         }
 
         /// Returns how many records it looked at.

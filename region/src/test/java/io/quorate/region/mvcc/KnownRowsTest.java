@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -173,7 +174,7 @@ class KnownRowsTest {
             if (random.nextBoolean()) {
                 read();
             }
-            known.endWrite(new Timestamp(time));
+            known.endWrite(Map::of);
             writing = List.of();
         }
 
@@ -200,7 +201,7 @@ class KnownRowsTest {
                 batch.delete(Family.LOCK, key);
             }
             engine.write(batch);
-            known.endWrite(new Timestamp(time));
+            known.endWrite(Map::of);
         }
 
         /// Also at earlier times, and while something is written between the steps.
