@@ -7,6 +7,7 @@ import io.quorate.common.env.Promise;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
+import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.batch.SharedRounds;
 import io.quorate.tso.meta.MetaCommand;
@@ -14,6 +15,7 @@ import io.quorate.tso.meta.MetaCommands;
 import io.quorate.tso.meta.MetaResult;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
+import io.quorate.tso.oracle.AgedTimestamp;
 import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 import io.quorate.tso.rpc.TsoReply;
@@ -44,6 +46,7 @@ final class OracleLeader {
     private final NodeDirectory directory;
     private final SharedRounds<Boolean> confirmations;
     private final LongAdder timestampsCounter;
+    private final AgedTimestamp graceEnd = new AgedTimestamp(ClusterMeta.LEASE_GRACE_NANOS);
     private final ReentrantLock lock = new ReentrantLock();
 
     /// The raising of the limit that is under way. Guarded by `lock`.
@@ -63,6 +66,9 @@ final class OracleLeader {
             case TsoRequest.AllocateIds(int count) -> agree(new MetaCommand.AllocateIds(count));
             case TsoRequest.RenewSchemaLease(NodeId node, long version) -> {
                 TsoReply now = timestamps(1);
+                if (now instanceof TsoReply.Timestamps(Timestamp first, _)) {
+                    aged(first);
+                }
                 yield now instanceof TsoReply.Timestamps(Timestamp first, _)
                         ? agree(
                                 new MetaCommand.GrantLease(
@@ -74,7 +80,7 @@ final class OracleLeader {
             case TsoRequest.RaiseMinimumSchemaVersion(long version) -> {
                 TsoReply now = timestamps(1);
                 yield now instanceof TsoReply.Timestamps(Timestamp first, _)
-                        ? agree(new MetaCommand.RaiseMinimumVersion(version, first))
+                        ? agree(new MetaCommand.RaiseMinimumVersion(version, aged(first)))
                         : now;
             }
             case TsoRequest.ReleaseSchemaLeases(NodeId node, long belowVersion) ->
@@ -84,6 +90,11 @@ final class OracleLeader {
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
         };
+    }
+
+    /// Leases that ended before the result are past their grace.
+    private Timestamp aged(Timestamp fresh) {
+        return graceEnd.after(fresh, env.clock().nanos());
     }
 
     private TsoReply timestamps(int count) {

@@ -87,6 +87,14 @@ final class PercolatorTransaction implements Transaction {
 
     private int statementMark;
 
+    /// What the running statement read without a snapshot.
+    private @Nullable Prefetched prefetched;
+
+    /// Whether a statement did. The start timestamp is then drawn only when it is needed.
+    private boolean hasPrefetched;
+
+    private record Prefetched(ByteSlice key, @Nullable ByteSlice value) {}
+
     /// Whether it locked, or [depends on][#dependOn], a version that may be newer than every timestamp we drew.
     private boolean lockedAhead;
 
@@ -187,7 +195,8 @@ final class PercolatorTransaction implements Transaction {
     }
 
     private void newSnapshot() {
-        if (age == null) {
+        prefetched = null;
+        if (age == null && !hasPrefetched) {
             read = start();
         } else if (options.isolation() == Isolation.READ_COMMITTED) {
             read = null;
@@ -217,7 +226,32 @@ final class PercolatorTransaction implements Transaction {
     public @Nullable ByteSlice get(ByteSlice key) {
         checkRunning();
         Write own = buffer.get(key);
-        return own != null ? own.value() : reader().get(key);
+        if (own != null) {
+            return own.value();
+        }
+        Prefetched known = prefetched;
+        return known != null && read == null && known.key().equals(key)
+                ? known.value()
+                : reader().get(key);
+    }
+
+    @Override
+    public boolean prefetchNewest(ByteSlice key) {
+        checkRunning();
+        if (options.isolation() != Isolation.READ_COMMITTED || read != null || readsNearby) {
+            return false;
+        }
+        if (buffer.get(key) == null) {
+            List<@Nullable ByteSlice> newest = SnapshotReader.newest(services.calls(), key);
+            if (newest == null) {
+                return false;
+            }
+            keysRead.increment();
+            prefetched = new Prefetched(key, newest.getFirst());
+            lockedAhead = true;
+        }
+        hasPrefetched = true;
+        return true;
     }
 
     @Override
@@ -538,6 +572,29 @@ final class PercolatorTransaction implements Transaction {
         readElsewhere = Timestamp.max(readElsewhere, readAt);
     }
 
+    @Override
+    public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        HeldLock row = locks.held(rowKey);
+        if (options.isolation() != Isolation.READ_COMMITTED
+                || read != null
+                || row == null
+                || !row.mode().covers(RowLock.NO_KEY_UPDATE)
+                || locks.held(key) != null) {
+            Transaction.super.writeWithRow(key, value, rowKey);
+            return;
+        }
+        checkWritable();
+        // The key's last writer wrote the row too, or was a backfill that ended before this node
+        // learned of its index.
+        Timestamp floor = Timestamp.max(row.since(), services.oracle().lastSeen());
+        Write before = buffer.get(key);
+        buffer.put(
+                key,
+                value,
+                before == null ? null : before.duplicate(),
+                before == null ? floor : Timestamp.min(before.floor(), floor));
+    }
+
     /// A key that must not exist at commit must still not, whatever is written over it.
     private void write(ByteSlice key, @Nullable ByteSlice value) {
         Write before = buffer.get(key);
@@ -577,7 +634,12 @@ final class PercolatorTransaction implements Transaction {
             throw duplicate.of(key, value);
         }
         noteReplaced(key, before);
-        buffer.put(key, value, atCommit, floorOver(before));
+        boolean isLocked = locks.holds(key, RowLock.NO_KEY_UPDATE);
+        buffer.put(
+                key,
+                value,
+                atCommit,
+                before != null && isLocked ? before.floor() : floorOver(before));
         if (pessimistic) {
             owe(key, RowLock.NO_KEY_UPDATE);
         }
@@ -660,7 +722,7 @@ final class PercolatorTransaction implements Transaction {
         if (buffer.isEmpty()) {
             try {
                 locks.verify();
-                return start();
+                return age == null && hasPrefetched ? services.oracle().lastSeen() : start();
             } finally {
                 rollback();
             }

@@ -9,15 +9,18 @@ import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.GivenRows;
 import io.quorate.sql.exec.runtime.Run;
 import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.RowOrigin;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// A plan with its expressions compiled. Immutable: the plan cache keeps it, and any number of sessions may
 /// run it at once.
 public final class CompiledPlan {
     private final PhysicalPlan physical;
     private final Evaluators evaluators;
+    private final PlanNode.@Nullable IndexScan pointScan;
     private final RequiredPrivileges privileges;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
@@ -29,6 +32,7 @@ public final class CompiledPlan {
     public CompiledPlan(PhysicalPlan physical, RequiredPrivileges privileges) {
         this.privileges = privileges;
         this.physical = physical;
+        this.pointScan = PointQuery.scanOf(physical);
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
     }
 
@@ -38,6 +42,11 @@ public final class CompiledPlan {
 
     public RequiredPrivileges privileges() {
         return privileges;
+    }
+
+    /// Whether its runs may have an [only key][Execution#onlyKey].
+    public boolean isPointQuery() {
+        return pointScan != null;
     }
 
     /// Whether its rows can be computed as they are fetched, with no restart.
@@ -54,7 +63,7 @@ public final class CompiledPlan {
 
     /// Begins a run of one stage of a distributed query.
     ///
-    /// @param inputs supplies the rows of its [io.quorate.sql.plan.PlanNode.Given] leaves
+    /// @param inputs supplies the rows of its [PlanNode.Given] leaves
     public Execution startStage(ExecutionContext context, Function<RowOrigin, GivenRows> inputs) {
         return start(context, new Operators(inputs));
     }
@@ -64,7 +73,7 @@ public final class CompiledPlan {
                 physical.changesInWith()
                         ? Run.ofSeveralChanges(context, evaluators, operators)
                         : new Run(context, evaluators, operators, new ConstraintChecks());
-        return new RootExecution(physical.root(), run);
+        return new RootExecution(physical.root(), pointScan, run);
     }
 
     Evaluators evaluators() {

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.txn.api.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ public interface Execution extends AutoCloseable {
 
     /// Hints how many rows, at least one, are about to be pulled. Has no effect after the first row.
     void expect(int rows);
+
+    /// The key of the only row that a query reads; null if it may read anything else. Reads nothing itself.
+    @Nullable ByteSlice onlyKey();
 
     /// Makes FOR UPDATE recheck a concurrently changed row instead of restarting the statement.
     void lockThrough(Transaction.View view);

@@ -1,16 +1,20 @@
 package io.quorate.sql.exec;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.dml.ChangeOperator;
 import io.quorate.sql.exec.dml.ConstraintChecker;
 import io.quorate.sql.exec.row.CommonOperators;
+import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.MeasuredOperator;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.Run;
+import io.quorate.sql.exec.scan.KeyRanges;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.txn.api.Transaction;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The run of a whole plan.
@@ -21,6 +25,9 @@ final class RootExecution implements Execution {
         DONE
     }
 
+    /// Null unless this is a [PointQuery].
+    private final PlanNode.@Nullable IndexScan scan;
+
     private final Operator root;
     // The same, but for its being measured.
     private final Operator plain;
@@ -30,7 +37,8 @@ final class RootExecution implements Execution {
     private long returned;
     private final long keysBefore;
 
-    RootExecution(PlanNode plan, Run run) {
+    RootExecution(PlanNode plan, PlanNode.@Nullable IndexScan pointScan, Run run) {
+        this.scan = pointScan;
         this.run = run;
         this.frame = Frame.ofStatement(run);
         this.root = frame.operator(plan);
@@ -43,6 +51,15 @@ final class RootExecution implements Execution {
         if (state == State.NEW) {
             root.expect(rows);
         }
+    }
+
+    @Override
+    public @Nullable ByteSlice onlyKey() {
+        List<ByteSlice> keys =
+                scan == null
+                        ? List.of()
+                        : KeyRanges.points(scan.table(), scan.access(), frame, Evaluator.NO_ROW);
+        return keys.size() == 1 ? keys.getFirst() : null;
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.error.Retry;
 import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
@@ -168,6 +170,9 @@ final class RowPortal implements QueryPortal {
     }
 
     private void beginQuery(boolean inParts) {
+        if (!inParts && meter == null && plan().isPointQuery() && beginPointQuery()) {
+            return;
+        }
         Admitted admitted = admitInTransaction();
         Transaction.View pinned =
                 inParts && plan().canStream() ? admitted.transaction().view() : null;
@@ -181,6 +186,31 @@ final class RowPortal implements QueryPortal {
             query.lockThrough(pinned);
             view = pinned;
         }
+    }
+
+    /// Begins a query of one row on that row's newest version, which spares the call of the oracle. False if it needs a
+    /// snapshot after all; nothing is evaluated by then but its key.
+    private boolean beginPointQuery() {
+        if (!transactions.mayReadNewest()) {
+            return false;
+        }
+        Schema schema = unblockedSchema();
+        Catalog admitted = transactions.guard().admitWithoutSnapshot(schema);
+        if (admitted == null || !plan().isPointQuery()) {
+            return false;
+        }
+        Transaction transaction = transactions.forStatement(schema);
+        Execution execution = plan().start(context(transaction, schema, newWorkspace()));
+        ByteSlice key = execution.onlyKey();
+        if (key != null
+                && transaction.prefetchNewest(key)
+                && transactions.guard().isStillCurrent(admitted)) {
+            calls.beginStatement(schema);
+            query = execution;
+            return true;
+        }
+        execution.close();
+        return false;
     }
 
     /// The plan by which it runs. Chosen once, and again where the schema has changed since.

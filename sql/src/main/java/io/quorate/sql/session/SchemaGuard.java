@@ -83,6 +83,26 @@ final class SchemaGuard {
         return admit(bound, plan.access().scanned(), changed, transaction);
     }
 
+    /// The catalog that a query may rely on if it reads without a snapshot; null where it needs one. The read counts only if
+    /// [#isStillCurrent] holds after it.
+    @Nullable Catalog admitWithoutSnapshot(Schema bound) {
+        Catalog now = schemas.catalog();
+        if (fixed != null
+                || transactions.changesSchema()
+                || bound.catalog() != now
+                || schemas.mayHaveBlockedTables(now)) {
+            return null;
+        }
+        if (pin != null) {
+            pin.requireValidIn(now, _ -> false);
+        }
+        return now;
+    }
+
+    boolean isStillCurrent(Catalog admitted) {
+        return schemas.leases().isLeasedNow(admitted);
+    }
+
     /// The tables that a statement writes or checks foreign keys in. Its plan also names those that only
     /// another kind of statement could reach, and it has no lock on these.
     private List<TableDescriptor> lockedBy(PhysicalPlan plan) {

@@ -252,6 +252,12 @@ final class TransactionState {
         firstStatement = true;
     }
 
+    /// Whether a statement that reads one row may read its newest version, instead of a snapshot's.
+    boolean mayReadNewest() {
+        return isolation() == Isolation.READ_COMMITTED
+                && settings.forStatements().readConsistency() == ReadConsistency.LEADER;
+    }
+
     /// Plans against another schema than the transaction's.
     <T> T withCatalog(Catalog catalog, Supplier<T> planning) {
         pastCatalog = catalog;

@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// What the cluster knows about itself, kept in the oracle's Raft group. Calls block, and throw
 /// CANNOT_CONNECT_NOW when the group has no leader for too long.
 public interface ClusterMeta {
+    /// A schema lease that ends by time counts as ended only this long, in real time, after a later timestamp was handed out.
+    /// So its node may rely on it for a moment after drawing an earlier one.
+    long LEASE_GRACE_NANOS = 60_000_000;
+
     /// The first of `count` ids that nobody else will ever be given. Ids start at 16384, the first
     /// one PostgreSQL leaves to users.
     long allocateIds(int count);

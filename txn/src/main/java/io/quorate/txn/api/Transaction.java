@@ -44,6 +44,12 @@ public interface Transaction {
 
     @Nullable ByteSlice get(ByteSlice key);
 
+    /// For a READ COMMITTED statement that reads one key and nothing else: fetches its newest committed value, which
+    /// takes no timestamp, for the [#get] that follows. False, and nothing has happened, where a snapshot is needed.
+    default boolean prefetchNewest(ByteSlice key) {
+        return false;
+    }
+
     /// The keys that have a value, with it.
     Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys);
 
@@ -141,6 +147,16 @@ public interface Transaction {
         }
     }
 
+    /// Puts, or with null deletes, a key that is only written together with the row at `rowKey`, such as its index entry.
+    /// Under the row's lock that takes no snapshot.
+    default void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        if (value == null) {
+            delete(key);
+        } else {
+            put(key, value);
+        }
+    }
+
     /// The statement is carried out: locks and checks what it inserted, all keys of a region at once.
     /// Where it is not called, inserted keys are checked at commit.
     void endStatement();
@@ -181,7 +197,8 @@ public interface Transaction {
     boolean hasTouched(KeyRange range);
 
     /// Commits, at a timestamp not after `maxCommit` (the end of the schema lease). Returns the commit
-    /// timestamp, or the start timestamp if there was nothing to write. The transaction is over
+    /// timestamp, or the start timestamp if there was nothing to write (a recent one, if it
+    /// only [prefetched][#prefetchNewest]). The transaction is over
     /// whatever comes of it. In autocommit a conflict is NEWER_ROW: run the statement again in a new
     /// transaction, best a pessimistic one that waits its turn.
     ///

@@ -99,6 +99,30 @@ public final class SnapshotReader {
         return part.values() == null ? getAll(alone).get(key) : part.values().getFirst();
     }
 
+    /// The newest committed value of a key, as a list of one; null if a lock is in the way or its region changed.
+    public static @Nullable List<@Nullable ByteSlice> newest(RegionCalls calls, ByteSlice key) {
+        SendResult sent =
+                calls.send(
+                        key,
+                        RegionCalls.TIMEOUT_NANOS,
+                        header ->
+                                new RegionRequest.Get(
+                                        header,
+                                        List.of(key),
+                                        Integer.MAX_VALUE,
+                                        Timestamp.MAX,
+                                        List.of(),
+                                        List.of()));
+        return switch (sent) {
+            case SendResult.Answered(Answer answer) ->
+                    answer.error() == null
+                            ? RegionCalls.as(RegionReply.Values.class, answer).values()
+                            : null;
+            case SendResult.Unavailable(String why) -> throw RegionCalls.unavailable(key, why);
+            case SendResult.Regroup _, SendResult.Unknown _ -> null;
+        };
+    }
+
     /// The keys that have a value, with it, in no order. Keys come in ascending order.
     public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys) {
         Map<ByteSlice, ByteSlice> found = HashMap.newHashMap(keys.size());

@@ -27,6 +27,9 @@ public final class SchemaLeases {
     /// length, since a new leader of the oracle may move time ahead by 1.5 s.
     private static final long TRUSTED_NANOS = 2_000_000_000L;
 
+    /// Half of the grace, which leaves room for clocks that run at different rates.
+    private static final long CONFIRMED_NANOS = ClusterMeta.LEASE_GRACE_NANOS / 2;
+
     private static final long RENEW_BEFORE_COMMIT_MILLIS = 1_000;
 
     private final Env env;
@@ -38,6 +41,9 @@ public final class SchemaLeases {
     private volatile @Nullable Catalog current;
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
+    /// By the boot clock, when a timestamp was asked for that is not after the last one seen.
+    private volatile long timestampAskedNanos;
+
     private record Renewal(long version, Timestamp until, long askedNanos) {}
 
     /// A commit that may still happen at or before `limit`, under the lease on `version`.
@@ -47,6 +53,7 @@ public final class SchemaLeases {
         this.env = env;
         this.oracle = oracle;
         this.meta = meta;
+        timestampAskedNanos = env.clock().bootNanos() - CONFIRMED_NANOS;
     }
 
     public @Nullable Catalog current() {
@@ -90,6 +97,17 @@ public final class SchemaLeases {
         return renewal.version() == catalog.version()
                 && !oracle.lastSeen().isAfter(renewal.until())
                 && env.clock().nanos() - renewal.askedNanos() < TRUSTED_NANOS;
+    }
+
+    /// Whether the catalog is the current one and leased at this moment, for a read that had no timestamp. Asks the oracle
+    /// only if that was not done within the lease's grace.
+    public boolean isLeasedNow(Catalog catalog) {
+        long now = env.clock().bootNanos();
+        if (now - timestampAskedNanos >= CONFIRMED_NANOS) {
+            oracle.next();
+            timestampAskedNanos = now;
+        }
+        return catalog == current && isLeased(catalog);
     }
 
     /// The last timestamp at which a transaction with this pin may commit; zero if no lease covers it.

@@ -189,6 +189,7 @@ public final class SchemaManager {
         while (!old.isEmpty()) {
             Timestamp now = oracle.next();
             if (old.stream().noneMatch(lease -> lease.until().isAfter(now))) {
+                env.tasks().sleepNanos(ClusterMeta.LEASE_GRACE_NANOS);
                 return;
             }
             if (env.clock().nanos() - began > timeoutNanos) {

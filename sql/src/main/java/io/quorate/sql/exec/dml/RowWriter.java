@@ -157,7 +157,10 @@ final class RowWriter {
     /// Inserts a row whose keys in the indexes of `absent` are locked and known not to exist.
     void insert(ByteSlice key, @Nullable Object[] row, List<IndexDescriptor> absent) {
         ByteSlice value = rows.rowValue(row);
-        if (table.hasHiddenRowId() || absent.contains(table.primary())) {
+        if (table.hasHiddenRowId()) {
+            // The key has the start timestamp in it, so nobody else has written it.
+            transaction.overwrite(key, value, transaction.start());
+        } else if (absent.contains(table.primary())) {
             transaction.put(key, value);
         } else {
             transaction.insert(key, value, duplicate(table.primary(), row));
@@ -170,7 +173,7 @@ final class RowWriter {
             if (absent.contains(index)) {
                 transaction.put(entry.key(), entry.value());
             } else {
-                writeEntry(index, entry, row);
+                writeEntry(index, entry, key, row);
             }
         }
         pending.inserted(changed, key, row);
@@ -249,7 +252,7 @@ final class RowWriter {
             IndexEntry oldEntry =
                     rows.isIn(index, oldRow) ? rows.entry(index, oldRow, oldKey) : null;
             if (oldEntry == null || isReplaced(index, oldEntry, newEntry)) {
-                writeEntry(index, newEntry, newRow);
+                writeEntry(index, newEntry, newKey, newRow);
             } else if (!oldEntry.value().equals(newEntry.value())) {
                 transaction.put(newEntry.key(), newEntry.value());
             }
@@ -281,14 +284,20 @@ final class RowWriter {
                 return;
             }
         }
-        transaction.delete(entry.key());
+        if (entry.mustBeUnique()) {
+            // Others lock such an entry without the row.
+            transaction.delete(entry.key());
+        } else {
+            transaction.writeWithRow(entry.key(), null, rowKey);
+        }
     }
 
-    private void writeEntry(IndexDescriptor index, IndexEntry entry, @Nullable Object[] row) {
+    private void writeEntry(
+            IndexDescriptor index, IndexEntry entry, ByteSlice rowKey, @Nullable Object[] row) {
         if (entry.mustBeUnique()) {
             transaction.insert(entry.key(), entry.value(), duplicate(index, row));
         } else {
-            transaction.put(entry.key(), entry.value());
+            transaction.writeWithRow(entry.key(), entry.value(), rowKey);
             if (index.isDistinct()) {
                 pending.entered(changed, index, row);
             }
