@@ -40,13 +40,18 @@ public final class CachedRows {
 
     /// @param updates by key; asked for only if anything is cached
     void endWrite(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
+        update(updates);
+        writes.incrementAndGet();
+    }
+
+    /// For garbage that a sweep has deleted. No answer depends on whether a head still has it.
+    public void update(Supplier<? extends Map<ByteSlice, ? extends HeadUpdate>> updates) {
         if (isUsed || !spans.isEmpty()) {
             Map<ByteSlice, ? extends HeadUpdate> byKey = updates.get();
             int current = owner;
             byKey.forEach((key, update) -> cache.update(current, key, update));
             spans.update(byKey);
         }
-        writes.incrementAndGet();
     }
 
     void forgetAll() {

@@ -94,22 +94,24 @@ public final class RowCache {
         }
     }
 
-    /// Changes the owner's row with that key, if it is here. One thread at a time for each owner.
+    /// Changes the owner's row with that key, if it is here.
     void update(int owner, ByteSlice key, HeadUpdate update) {
         if (parts.isEmpty()) {
             return;
         }
         int hash = key.hashCode();
         Part part = partOf(hash);
-        ByteSlice before = part.get(owner, key, hash);
-        if (before == null) {
-            return;
-        }
-        ByteSlice after = update.apply(before);
-        if (after != null && fits(key, after)) {
-            part.put(owner, key, hash, after, () -> true);
-        } else {
-            part.remove(hash);
+        part.lock.lock();
+        try {
+            ByteSlice before = part.get(owner, key, hash);
+            ByteSlice after = before == null ? null : update.apply(before);
+            if (after != null && fits(key, after)) {
+                part.put(owner, key, hash, after, () -> true);
+            } else if (before != null) {
+                part.remove(hash);
+            }
+        } finally {
+            part.lock.unlock();
         }
     }
 

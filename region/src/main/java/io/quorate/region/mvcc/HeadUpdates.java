@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.known.HeadUpdate;
+import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,10 +40,12 @@ public final class HeadUpdates implements HeadUpdate {
             if (write.family() == Family.LOCK) {
                 head = head.withLocks(value);
             } else if (write.family() == Family.WRITE) {
-                if (value == null) {
+                Timestamp at = VersionKey.timestamp(write.key());
+                if (value != null) {
+                    head = head.withRecord(at, value);
+                } else if (head.hasRecordAt(at)) {
                     return null;
                 }
-                head = head.withRecord(VersionKey.timestamp(write.key()), value);
             } else if (value != null) {
                 // A value that is deleted has no record that names it.
                 head = head.withLongValue(VersionKey.timestamp(write.key()), value);

@@ -73,6 +73,11 @@ record KeyHead(
         return change != null && WriteRecord.decode(change.bytes()).kind() == WriteRecord.Kind.PUT;
     }
 
+    boolean hasRecordAt(Timestamp at) {
+        return (newest != null && newest.at().equals(at))
+                || (change != null && change.at().equals(at));
+    }
+
     KeyHead withLocks(@Nullable ByteSlice newLocks) {
         return new KeyHead(newLocks, newest, change, longValue);
     }

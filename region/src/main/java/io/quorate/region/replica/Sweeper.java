@@ -7,6 +7,7 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.mvcc.GarbageScan;
+import io.quorate.region.mvcc.HeadUpdates;
 import io.quorate.region.split.RegionSize;
 import io.quorate.tso.api.Timestamp;
 import java.util.concurrent.locks.Lock;
@@ -111,6 +112,7 @@ final class Sweeper {
         }
         int deletes = page.garbage().writes().size();
         context.engine().write(page.garbage());
+        machine.known().rows().update(() -> HeadUpdates.of(page.garbage()));
         context.written().add((long) DELETE_BYTES * deletes);
         context.metrics().sweptVersions().add(deletes);
         return page;
