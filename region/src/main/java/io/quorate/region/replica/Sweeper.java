@@ -22,6 +22,9 @@ final class Sweeper {
     /// It rests so many times as long as it works, for the sake of those who wait for answers.
     private static final int REST_SHARE = 4;
 
+    /// After a page that was mostly live, as after a load.
+    private static final int CLEAN_REST_SHARE = 16;
+
     /// A sweep is worth it when that part of a region was written anew, or so many records.
     private static final int GARBAGE_SHARE = 10;
 
@@ -83,6 +86,7 @@ final class Sweeper {
                 continue;
             }
             long began = env.clock().nanos();
+            boolean isClean;
             try {
                 KeyRange rest = new KeyRange(from, machine.descriptor().range().end());
                 if (rest.isEmpty()) {
@@ -90,12 +94,16 @@ final class Sweeper {
                 }
                 GarbageScan.Page page = sweepPage(rest, until, unjudged);
                 left += page.records() - page.garbage().writes().size();
+                isClean = page.garbage().writes().size() < page.records() / GARBAGE_SHARE;
                 from = page.resumeAt();
                 unjudged = page.unjudged();
             } finally {
                 noInstalls.unlock();
             }
-            env.tasks().sleepNanos(REST_SHARE * (env.clock().nanos() - began));
+            env.tasks()
+                    .sleepNanos(
+                            (isClean ? CLEAN_REST_SHARE : REST_SHARE)
+                                    * (env.clock().nanos() - began));
         }
         kept = Math.max(0, left);
         machine.size().invalidate();
