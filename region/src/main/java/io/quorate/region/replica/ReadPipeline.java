@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyError;
@@ -53,6 +54,8 @@ import org.jspecify.annotations.Nullable;
 /// For a [follower read][FollowerReads] the leader takes the steps before the snapshot ([#readIndex]), and the follower
 /// the others ([#onFollower]).
 final class ReadPipeline {
+    private static final long COMMIT_WAIT_NANOS = 50_000_000L;
+
     private final ReplicaContext context;
     private final RaftGroup group;
     private final RegionMachine machine;
@@ -115,6 +118,34 @@ final class ReadPipeline {
     }
 
     RegionReply get(RegionRequest.Get request, Deadline deadline) {
+        return outwaitingCommits(() -> getOnce(request, deadline), deadline);
+    }
+
+    /// An async commit cannot be pushed, and to learn its outcome takes a request to each of its regions. Its
+    /// coordinator is about to remove the lock, so a short wait here costs less.
+    private RegionReply outwaitingCommits(Supplier<RegionReply> read, Deadline deadline) {
+        RegionReply reply = read.get();
+        Deadline patience = null;
+        while (!isOnFollower
+                && reply instanceof RegionReply.Answer answer
+                && answer.error() instanceof KeyError.Locked(LockInfo lock)
+                && lock.protocol() == CommitProtocol.ASYNC) {
+            if (patience == null) {
+                patience =
+                        Deadline.in(
+                                context.env(),
+                                Math.min(COMMIT_WAIT_NANOS, deadline.leftNanos() / 2));
+            }
+            long leftNanos = patience.leftNanos();
+            if (leftNanos <= 0 || !machine.lockRemovals().await(context.env(), lock, leftNanos)) {
+                break;
+            }
+            reply = read.get();
+        }
+        return reply;
+    }
+
+    private RegionReply getOnce(RegionRequest.Get request, Deadline deadline) {
         ReadView view = view(request.read(), request.resolved(), request.committed());
         CachedRows.Look look = machine.known().rows().look();
         return readVersions(
@@ -131,6 +162,10 @@ final class ReadPipeline {
     /// Scans what of the range lies in this region. The side at which the scan begins must lie here;
     /// where the other side does not, the scan goes on at the border.
     RegionReply scan(RegionRequest.Scan request, Deadline deadline) {
+        return outwaitingCommits(() -> scanOnce(request, deadline), deadline);
+    }
+
+    private RegionReply scanOnce(RegionRequest.Scan request, Deadline deadline) {
         ReadView view = view(request.read(), request.resolved(), request.committed());
         return scanVersions(
                 request.header(),

@@ -42,6 +42,7 @@ final class RegionMachine implements StateMachine {
     private final MergedReplicas merged;
     private final Lock installing;
     private final KnownRows known;
+    private final LockRemovals lockRemovals;
     private final RegionSize size;
     private final Listener listener;
 
@@ -114,6 +115,7 @@ final class RegionMachine implements StateMachine {
         this.merged = context.merged();
         this.installing = context.installs().readLock();
         this.known = new KnownRows(context.memos(), context.rowCache());
+        this.lockRemovals = new LockRemovals(engine);
         this.size = new RegionSize(engine);
         this.descriptor = descriptor;
         this.listener = listener;
@@ -148,6 +150,10 @@ final class RegionMachine implements StateMachine {
     /// What is remembered of the region's rows here.
     KnownRows known() {
         return known;
+    }
+
+    LockRemovals lockRemovals() {
+        return lockRemovals;
     }
 
     RegionSize size() {
@@ -466,6 +472,7 @@ final class RegionMachine implements StateMachine {
         members = batch.members;
         listener.written(batch.bytes);
         if (!batch.removedLocks.isEmpty()) {
+            lockRemovals.removed(batch.removedLocks);
             listener.locksRemoved(batch.removedLocks);
         }
         if (collected
