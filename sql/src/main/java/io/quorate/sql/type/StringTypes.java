@@ -43,11 +43,15 @@ public final class StringTypes {
     }
 
     public static String trimBpchar(String value) {
+        return value.substring(0, unpaddedLength(value));
+    }
+
+    private static int unpaddedLength(String value) {
         int end = value.length();
         while (end > 0 && value.charAt(end - 1) == ' ') {
             end--;
         }
-        return value.substring(0, end);
+        return end;
     }
 
     /// A name keeps its first 63 bytes, whole characters only.
@@ -77,7 +81,16 @@ public final class StringTypes {
 
     /// By code point, the order of UTF-8 bytes; `String.compareTo` differs above U+FFFF.
     public static int compare(String left, String right) {
-        int length = Math.min(left.length(), right.length());
+        return compare(left, left.length(), right, right.length());
+    }
+
+    /// As [#compare], without trailing spaces.
+    public static int compareBpchar(String left, String right) {
+        return compare(left, unpaddedLength(left), right, unpaddedLength(right));
+    }
+
+    private static int compare(String left, int leftLength, String right, int rightLength) {
+        int length = Math.min(leftLength, rightLength);
         for (int i = 0; i < length; i++) {
             char a = left.charAt(i);
             char b = right.charAt(i);
@@ -87,6 +100,6 @@ public final class StringTypes {
                 return aSurrogate == bSurrogate ? Character.compare(a, b) : aSurrogate ? 1 : -1;
             }
         }
-        return Integer.compare(left.length(), right.length());
+        return Integer.compare(leftLength, rightLength);
     }
 }

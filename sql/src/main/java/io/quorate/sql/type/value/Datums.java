@@ -42,10 +42,7 @@ public final class Datums {
             case NUMERIC -> ((Numeric) left).compareTo((Numeric) right);
             case TEXT, VARCHAR, CHAR, NAME, UNKNOWN, VOID ->
                     StringTypes.compare((String) left, (String) right);
-            case BPCHAR ->
-                    StringTypes.compare(
-                            StringTypes.trimBpchar((String) left),
-                            StringTypes.trimBpchar((String) right));
+            case BPCHAR -> StringTypes.compareBpchar((String) left, (String) right);
             case BYTEA -> ((ByteSlice) left).compareTo((ByteSlice) right);
             case INTERVAL ->
                     ((Interval) left).lengthMicros().compareTo(((Interval) right).lengthMicros());
