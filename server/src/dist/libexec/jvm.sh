@@ -38,6 +38,10 @@ configure_jvm() {
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     --add-opens=java.base/java.lang=ALL-UNNAMED) # the server and the simulator schedule virtual threads themselves
 
+  # A session's loop is compiled early: a virtual thread with an interpreted frame is slow to park and resume. Netty's
+  # sampling for leaks would wrap buffers and record stack traces.
+  jvm+=(-XX:Tier3BackEdgeThreshold=5000 -XX:+UseCompactObjectHeaders -Dio.netty.leakDetection.level=disabled)
+
   # Page faults lengthen GC pauses: use huge pages where Linux has them, and pre-touch a heap of fixed size.
   if [ -e /sys/kernel/mm/transparent_hugepage/enabled ]; then
     jvm+=(-XX:+UseTransparentHugePages -Xlog:pagesize=off)

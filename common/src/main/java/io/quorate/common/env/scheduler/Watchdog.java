@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// The thread that checks on the carriers while they are busy, and ends the timed waits of urgent threads. These wait
 /// between any two messages, and the JVM would wake its timer thread for each wait.
 final class Watchdog {
-    private static final long TICK_NANOS = 1_000_000;
+    private static final long TICK_NANOS = 2_000_000;
 
     /// On a saturated machine the kernel's time slices cause longer delays than this.
-    private static final long SATURATED_TICK_NANOS = 4_000_000;
+    private static final long SATURATED_TICK_NANOS = 8_000_000;
 
     private static final long IDLE_NANOS = 100_000_000;
 
@@ -127,7 +127,7 @@ final class Watchdog {
         long sleepNanos = ringAlarms(now);
         if (carriers.check(now, tickNanos) || wasBusy) {
             parallelism.adjust(now);
-            LockSupport.parkNanos(Math.min(tickNanos, sleepNanos));
+            LockSupport.parkNanos(tickNanos);
             return;
         }
         isIdle = true;
