@@ -173,6 +173,11 @@ public final class RegionRouter implements RegionClient {
         }
     }
 
+    @Override
+    public long regionBytesMax() {
+        return preSplitter == null ? Long.MAX_VALUE : preSplitter.regionBytesMax();
+    }
+
     private RegionLocation find(ByteSlice key) {
         Retries retries = new Retries(env, FIND_NANOS);
         do {
@@ -318,6 +323,7 @@ public final class RegionRouter implements RegionClient {
             bringsData =
                     toSend instanceof RegionRequest.Prewrite
                             || toSend instanceof RegionRequest.Ingest
+                            || toSend instanceof RegionRequest.Load
                             || toSend instanceof RegionRequest.PessimisticLock;
             commitsAtOnce =
                     toSend instanceof RegionRequest.Prewrite prewrite && prewrite.computesCommit();

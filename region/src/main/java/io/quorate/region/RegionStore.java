@@ -291,7 +291,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         if (replica == null) {
             return absent(request.header().region());
         }
-        if ((request instanceof RegionRequest.Prewrite || request instanceof RegionRequest.Ingest)
+        if ((request instanceof RegionRequest.Prewrite
+                        || request instanceof RegionRequest.Ingest
+                        || request instanceof RegionRequest.Load)
                 && replica.isLeading()) {
             RegionError refusal = monitor.refusal();
             if (refusal != null) {

@@ -86,6 +86,7 @@ final class WriteThrottle {
                                             (long) each.key().length() + each.value().length())
                                     .sum();
                     case RegionRequest.Ingest ingest -> ingest.page().bytes().length();
+                    case RegionRequest.Load load -> load.page().bytes().length();
                     default -> 0;
                 };
         long nanos =

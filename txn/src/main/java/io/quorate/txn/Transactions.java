@@ -11,6 +11,7 @@ import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
+import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
@@ -21,6 +22,7 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.GarbageCollector;
 import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.commit.Committer;
+import io.quorate.txn.load.RegionLoader;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
@@ -35,6 +37,7 @@ public final class Transactions implements TransactionManager {
     private final Services services;
     private final DetectorHost oracleLeader;
     private final DetectorNode detector;
+    private final PageLoader loader;
 
     public Transactions(
             Env env,
@@ -57,6 +60,7 @@ public final class Transactions implements TransactionManager {
         LockResolver resolver = new LockResolver(calls, oracle);
         detector = new DetectorNode(env, detectorHost);
         KeepAlive keepAlive = new KeepAlive(calls);
+        loader = new RegionLoader(env, regions, oracle);
         this.oracleLeader = detectorHost;
         this.services =
                 new Services(
@@ -120,6 +124,11 @@ public final class Transactions implements TransactionManager {
                 : new Stale(
                         PercolatorTransaction.stale(snapshot.timestamp(), services),
                         snapshot.lagNanos());
+    }
+
+    @Override
+    public PageLoader loader() {
+        return loader;
     }
 
     @Override

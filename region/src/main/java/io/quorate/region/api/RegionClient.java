@@ -63,6 +63,11 @@ public interface RegionClient {
     /// Tries to begin a region at a key, as an automatic split would. Failing to split is no error.
     default void splitAhead(ByteSlice key) {}
 
+    /// The size above which a region is split.
+    default long regionBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
     /// What came of a request after all retries.
     sealed interface SendResult {
         record Answered(RegionReply.Answer answer) implements SendResult {}

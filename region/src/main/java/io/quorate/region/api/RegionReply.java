@@ -47,6 +47,9 @@ public sealed interface RegionReply permits RegionError, RegionReply.Answer {
         }
     }
 
+    /// @param refused in key order
+    record Loaded(@Nullable KeyError error, List<KeyValue> refused) implements Answer {}
+
     record Done(@Nullable KeyError error) implements Answer {}
 
     record Status(@Nullable KeyError error, @Nullable TxnStatus status) implements Answer {}

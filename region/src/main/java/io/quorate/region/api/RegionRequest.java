@@ -273,6 +273,15 @@ public sealed interface RegionRequest {
     record Ingest(RegionHeader header, VersionPage page, Timestamp start, Timestamp sent)
             implements RegionRequest {}
 
+    /// Inserts rows without locks, committed at a timestamp that the region chooses. A row is refused if its key has a
+    /// value, or a commit after `start`. Repeating it writes nothing twice. Answered by [RegionReply.Loaded].
+    ///
+    /// @param isShared whether transactions write among the keys. If so, a lock refuses its row too, a row that is there
+    ///     already counts as written, and the others are written whichever are refused. If not, `start` is this page's
+    ///     alone, and the first refusal ends the request with nothing written
+    record Load(RegionHeader header, LoadPage page, Timestamp start, boolean isShared)
+            implements RegionRequest {}
+
     /// Cuts the region at keys in ascending order; the first part keeps the id. `newRegions` are the
     /// ids of the other parts. Answered by [RegionReply.Split].
     record Split(RegionHeader header, List<ByteSlice> at, List<RegionId> newRegions)

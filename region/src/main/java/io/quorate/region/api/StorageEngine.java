@@ -28,6 +28,11 @@ public interface StorageEngine extends Closeable {
         return new BatchedLoad(this);
     }
 
+    /// Null if the engine ingests no files. All engines of a cluster have the same format.
+    default @Nullable SstFormat sstFormat() {
+        return null;
+    }
+
     /// The newest value.
     @Nullable ByteSlice get(Family family, ByteSlice key);
 

@@ -30,6 +30,7 @@ final class ReplyCodec implements Codec<RegionReply> {
     private static final int RESOLVED = 11;
     private static final int VALIDATED = 12;
     private static final int EXPORTED = 13;
+    private static final int LOADED = 14;
     private static final int NOT_LEADER = 32;
     private static final int EPOCH_NOT_MATCH = 33;
     private static final int REGION_NOT_FOUND = 34;
@@ -77,19 +78,15 @@ final class ReplyCodec implements Codec<RegionReply> {
                     case RegionReply.ProgramResult _ -> PROGRAM_RESULT;
                     case RegionReply.Resolved _ -> RESOLVED;
                     case RegionReply.Exported _ -> EXPORTED;
+                    case RegionReply.Loaded _ -> LOADED;
                     case RegionReply.Validated _ -> VALIDATED;
                 });
         RegionCodecs.putOptional(answer.error(), out, KeyErrorCodec::put);
         switch (answer) {
             case RegionReply.Values values -> putOptionals(values.values(), out);
+            case RegionReply.Loaded loaded -> putRows(loaded.refused(), out);
             case RegionReply.Rows rows -> {
-                RegionCodecs.putList(
-                        rows.rows(),
-                        out,
-                        (row, target) -> {
-                            target.putBytes(row.key());
-                            target.putBytes(row.value());
-                        });
+                putRows(rows.rows(), out);
                 RegionCodecs.putOptional(rows.resumeAt(), out, RegionCodecs::putBytes);
             }
             case RegionReply.Prewritten prewritten -> {
@@ -126,6 +123,21 @@ final class ReplyCodec implements Codec<RegionReply> {
         }
     }
 
+    private static void putRows(List<RegionReply.KeyValue> rows, ByteWriter out) {
+        RegionCodecs.putList(
+                rows,
+                out,
+                (row, target) -> {
+                    target.putBytes(row.key());
+                    target.putBytes(row.value());
+                });
+    }
+
+    private static List<RegionReply.KeyValue> getRows(ByteReader in) {
+        return RegionCodecs.getList(
+                in, from -> new RegionReply.KeyValue(from.getBytes(), from.getBytes()));
+    }
+
     private static RegionReply getAnswer(int number, ByteReader in) {
         KeyError error = RegionCodecs.getOptional(in, KeyErrorCodec::get);
         return switch (number) {
@@ -133,12 +145,9 @@ final class ReplyCodec implements Codec<RegionReply> {
             case ROWS ->
                     new RegionReply.Rows(
                             error,
-                            RegionCodecs.getList(
-                                    in,
-                                    from ->
-                                            new RegionReply.KeyValue(
-                                                    from.getBytes(), from.getBytes())),
+                            getRows(in),
                             RegionCodecs.getOptional(in, RegionCodecs::getBytes));
+            case LOADED -> new RegionReply.Loaded(error, getRows(in));
             case PREWRITTEN ->
                     new RegionReply.Prewritten(
                             error,

@@ -7,6 +7,7 @@ import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
@@ -48,6 +49,7 @@ final class RequestCodec implements Codec<RegionRequest> {
     private static final int CHECK_SECONDARY_LOCKS = 25;
     private static final int EXPORT = 26;
     private static final int INGEST = 27;
+    private static final int LOAD = 28;
 
     @Override
     public void write(RegionRequest request, ByteWriter out) {
@@ -107,6 +109,12 @@ final class RequestCodec implements Codec<RegionRequest> {
             case RegionRequest.Export export -> {
                 export.query().write(out);
                 RegionCodecs.putList(export.resolved(), out, RegionCodecs::putTime);
+            }
+            case RegionRequest.Load load -> {
+                out.putBytes(load.page().bytes());
+                out.putBytes(load.page().last());
+                RegionCodecs.putTime(load.start(), out);
+                out.putBoolean(load.isShared());
             }
             case RegionRequest.Ingest ingest -> {
                 out.putBytes(ingest.page().bytes());
@@ -217,6 +225,12 @@ final class RequestCodec implements Codec<RegionRequest> {
                             header,
                             VersionQuery.read(in),
                             RegionCodecs.getList(in, RegionCodecs::getTime));
+            case LOAD ->
+                    new RegionRequest.Load(
+                            header,
+                            new LoadPage(in.getBytes(), in.getBytes()),
+                            RegionCodecs.getTime(in),
+                            in.getBoolean());
             case INGEST ->
                     new RegionRequest.Ingest(
                             header,
@@ -275,6 +289,7 @@ final class RequestCodec implements Codec<RegionRequest> {
             case RegionRequest.ResolveRange _ -> RESOLVE_RANGE;
             case RegionRequest.Export _ -> EXPORT;
             case RegionRequest.Ingest _ -> INGEST;
+            case RegionRequest.Load _ -> LOAD;
         };
     }
 

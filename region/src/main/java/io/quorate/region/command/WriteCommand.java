@@ -47,15 +47,26 @@ public interface WriteCommand {
 
     /// What is to be written, in one step, and what is answered once it is.
     ///
+    /// @param files to be ingested instead of `writes`, which is empty then
     /// @param held what then becomes of the locks that only the leader has
     /// @param freed keys whose waiters are to be woken, besides those whose last stored lock `writes` removes
     /// @param read the command counts as a read at this timestamp: no commit timestamp may be computed up to it
     record Outcome(
             EngineBatch writes,
+            @Nullable VersionFiles files,
             List<HeldLocks.Change> held,
             List<ByteSlice> freed,
             Timestamp read,
             RegionReply.Answer reply) {
+
+        public Outcome(
+                EngineBatch writes,
+                List<HeldLocks.Change> held,
+                List<ByteSlice> freed,
+                Timestamp read,
+                RegionReply.Answer reply) {
+            this(writes, null, held, freed, read, reply);
+        }
 
         /// An answer that changes nothing.
         public static Outcome unchanged(RegionReply.Answer reply) {

@@ -6,12 +6,14 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.BulkLoad;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
@@ -55,6 +57,10 @@ public final class RocksEngine implements StorageEngine {
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
     private static final int REMOVED_LOCKS_MAX = 1_000;
 
+    /// RocksDB rewrites a file that was ingested while a snapshot was open, only to reset its sequence numbers. After this
+    /// long the load is over, and garbage collection has removed what a table rewrite replaced.
+    private static final int REWRITE_DELAY_SECONDS = 3_600;
+
     /// RocksDB estimates by blocks; smaller ranges are counted.
     private static final long COUNTED_BYTES_MAX = 256 << 10;
 
@@ -70,6 +76,7 @@ public final class RocksEngine implements StorageEngine {
     private final EngineErrors errors;
     private final WriteBacklog backlog;
     private final Options forFiles;
+    private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
     private final ColumnFamilyHandle[] families;
     private final int[] familyIds;
@@ -101,6 +108,15 @@ public final class RocksEngine implements StorageEngine {
         this.errors = errors;
         this.backlog = backlog;
         this.forFiles = forFiles;
+        forUnfilteredFiles =
+                own(
+                        owned,
+                        new Options()
+                                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                                .setTableFormatConfig(
+                                        new BlockBasedTableConfig()
+                                                .setNoBlockCache(true)
+                                                .setBlockSize(BLOCK_BYTES)));
         this.db = db;
         this.owned = owned;
         families = new ColumnFamilyHandle[Family.values().length];
@@ -147,7 +163,7 @@ public final class RocksEngine implements StorageEngine {
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (Family family : Family.values()) {
                 ColumnFamilyOptions familyOptions =
-                        own(owned, backlog.limit(familyOptions(cache, bloom)));
+                        own(owned, backlog.limit(familyOptions(family, cache, bloom)));
                 descriptors.add(new ColumnFamilyDescriptor(rocksName(family), familyOptions));
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -201,12 +217,12 @@ public final class RocksEngine implements StorageEngine {
         }
     }
 
-    private interface Write {
+    interface Write {
         void run() throws RocksDBException;
     }
 
     /// RocksDB refuses such a write before applying any of it.
-    private static void retryWhileDiskFull(Write write) throws RocksDBException {
+    static void retryWhileDiskFull(Write write) throws RocksDBException {
         for (long waited = 0; ; waited += DISK_FULL_RETRY_NANOS) {
             try {
                 write.run();
@@ -378,8 +394,16 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public BulkLoad bulkLoad() {
-        return new SstLoad(
-                this, forFiles, () -> errors.home().ingestFile(ingestFiles.incrementAndGet()));
+        return new SstLoad(this, forFiles, this::newIngestFile);
+    }
+
+    @Override
+    public SstFormat sstFormat() {
+        return new RocksSsts(this, forFiles, forUnfilteredFiles, this::newIngestFile);
+    }
+
+    private Path newIngestFile() {
+        return errors.home().ingestFile(ingestFiles.incrementAndGet());
     }
 
     /// Moves sorted files that do not overlap into a family, durably.
@@ -438,7 +462,8 @@ public final class RocksEngine implements StorageEngine {
         return error;
     }
 
-    private static ColumnFamilyOptions familyOptions(Cache cache, BloomFilter bloom) {
+    private static ColumnFamilyOptions familyOptions(
+            Family family, Cache cache, BloomFilter bloom) {
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig()
                         .setBlockCache(cache)
@@ -446,7 +471,12 @@ public final class RocksEngine implements StorageEngine {
                         .setPinL0FilterAndIndexBlocksInCache(true)
                         .setFilterPolicy(bloom)
                         .setBlockSize(BLOCK_BYTES);
-        return new ColumnFamilyOptions()
+        Properties withoutSetter = new Properties();
+        boolean isIngested = family == Family.WRITE || family == Family.DEFAULT;
+        withoutSetter.setProperty(
+                "bottommost_file_compaction_delay",
+                String.valueOf(isIngested ? REWRITE_DELAY_SECONDS : 0));
+        return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }

@@ -169,6 +169,19 @@ public final class MvccReader implements AutoCloseable {
         return record == null ? null : value(snapshot, prefix, record);
     }
 
+    /// Whether any key of a range has a commit or rollback record.
+    public boolean hasRecordsIn(KeyRange keys) {
+        ByteSlice end = keys.end();
+        try (Cursor cursor =
+                snapshot.cursor(
+                        Family.WRITE,
+                        VersionKey.prefix(keys.start()),
+                        end == null ? null : VersionKey.prefix(end))) {
+            cursor.seekToFirst();
+            return cursor.valid();
+        }
+    }
+
     /// The newest value, locks aside.
     public @Nullable ByteSlice newestValue(ByteSlice key) {
         if (heads.containsKey(key)) {

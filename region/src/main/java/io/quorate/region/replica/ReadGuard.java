@@ -4,11 +4,13 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps one-phase commits from appearing below a read that did not see them.
@@ -30,7 +32,10 @@ final class ReadGuard {
     /// One-phase commits on their way, by key; the latches allow one per key. Guarded by `lock`.
     private final TreeMap<ByteSlice, Publication> published = new TreeMap<>();
 
-    /// How many keys are published, to spare readers the lock when there are none.
+    /// Bulk loads on their way. Guarded by `lock`.
+    private final List<Publication> loads = new ArrayList<>(0);
+
+    /// How many keys and loads are published, to spare readers the lock when there are none.
     private volatile int publishedKeys;
 
     /// @param floor the newest read of the whole store; see [io.quorate.region.closed]
@@ -44,10 +49,15 @@ final class ReadGuard {
     /// A one-phase commit on its way.
     static final class Publication {
         private final List<ByteSlice> keys;
+
+        /// Of a load, which lists no keys.
+        private final @Nullable KeyRange range;
+
         private final Promise<Boolean> gone = new Promise<>();
         private volatile long commit;
 
-        private Publication(List<ByteSlice> keys) {
+        private Publication(List<ByteSlice> keys, @Nullable KeyRange range) {
+            this.range = range;
             this.keys = keys;
         }
 
@@ -82,11 +92,22 @@ final class ReadGuard {
     }
 
     Publication publish(List<ByteSlice> keys) {
-        Publication publication = new Publication(keys);
+        return publish(new Publication(keys, null));
+    }
+
+    /// For a load, which may write any key of the range.
+    Publication publish(KeyRange range) {
+        return publish(new Publication(List.of(), range));
+    }
+
+    private Publication publish(Publication publication) {
         lock.lock();
         try {
-            keys.forEach(key -> published.put(key, publication));
-            publishedKeys = published.size();
+            publication.keys.forEach(key -> published.put(key, publication));
+            if (publication.range != null) {
+                loads.add(publication);
+            }
+            publishedKeys = published.size() + loads.size();
         } finally {
             lock.unlock();
         }
@@ -98,7 +119,8 @@ final class ReadGuard {
         lock.lock();
         try {
             publication.keys.forEach(published::remove);
-            publishedKeys = published.size();
+            loads.remove(publication);
+            publishedKeys = published.size() + loads.size();
         } finally {
             lock.unlock();
         }
@@ -118,7 +140,9 @@ final class ReadGuard {
                     return publication;
                 }
             }
-            return null;
+            return loads.isEmpty()
+                    ? null
+                    : load(range -> keys.stream().anyMatch(range::contains), read);
         } finally {
             lock.unlock();
         }
@@ -142,9 +166,20 @@ final class ReadGuard {
                     return publication;
                 }
             }
-            return null;
+            return loads.isEmpty()
+                    ? null
+                    : load(loaded -> !loaded.intersect(range).isEmpty(), read);
         } finally {
             lock.unlock();
         }
+    }
+
+    private @Nullable Publication load(Predicate<KeyRange> isRead, Timestamp read) {
+        for (Publication load : loads) {
+            if (load.range != null && load.mayHideFrom(read) && isRead.test(load.range)) {
+                return load;
+            }
+        }
+        return null;
     }
 }

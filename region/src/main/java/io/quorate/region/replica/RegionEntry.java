@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.codec.RegionCodecs;
+import io.quorate.region.command.VersionFiles;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ sealed interface RegionEntry {
     int DESTROY = 5;
     int AUTOMATIC_SPLIT = 6;
     int MERGE = 7;
+    int INGEST = 8;
 
     RegionEpoch epoch();
 
@@ -36,6 +38,12 @@ sealed interface RegionEntry {
     ///     when the region's safe point has passed that, it does nothing. Null if it only ends
     ///     something
     record Write(RegionEpoch epoch, @Nullable Timestamp opensFor, EngineBatch writes)
+            implements RegionEntry {}
+
+    /// Adds the files of a bulk load.
+    ///
+    /// @param opensFor as of [Write]
+    record Ingest(RegionEpoch epoch, Timestamp opensFor, VersionFiles files)
             implements RegionEntry {}
 
     /// Cuts the region at keys in ascending order; the parts after the first get new ids.
@@ -65,6 +73,15 @@ sealed interface RegionEntry {
                     out.putLong(start.value());
                 }
                 putWrites(out, write.writes);
+            }
+            case Ingest ingest -> {
+                out.putByte(INGEST);
+                putEpoch(out, ingest.epoch);
+                out.putLong(ingest.opensFor.value());
+                out.putLong(ingest.files.commit().value());
+                out.putVarLong(ingest.files.bytes());
+                out.putBytes(ingest.files.values());
+                out.putBytes(ingest.files.records());
             }
             case Split split -> {
                 out.putByte(split.isManual ? SPLIT : AUTOMATIC_SPLIT);
@@ -114,6 +131,7 @@ sealed interface RegionEntry {
                     case WRITE -> new Write(epoch, null, getWrites(in));
                     case OPENING_WRITE ->
                             new Write(epoch, new Timestamp(in.getLong()), getWrites(in));
+                    case INGEST -> new Ingest(epoch, new Timestamp(in.getLong()), getFiles(in));
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
                     case MERGE -> new Merge(epoch, MergeStep.read(in));
                     case COLLECT ->
@@ -156,6 +174,11 @@ sealed interface RegionEntry {
             }
         }
         return batch;
+    }
+
+    private static VersionFiles getFiles(ByteReader in) {
+        return new VersionFiles(
+                new Timestamp(in.getLong()), in.getVarLong(), in.getBytes(), in.getBytes());
     }
 
     private static Split getSplit(RegionEpoch epoch, boolean isManual, ByteReader in) {

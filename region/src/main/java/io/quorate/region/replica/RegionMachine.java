@@ -16,6 +16,7 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.command.VersionFiles;
 import io.quorate.region.known.KnownRows;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
@@ -451,7 +452,7 @@ final class RegionMachine implements StateMachine {
         engine.write(batch.writes);
         known.dead().endWrite();
         known.endWrite(() -> HeadUpdates.of(batch.writes));
-        if (batch.movesRows) {
+        if (batch.movesRows || batch.hasIngested) {
             known.forgetAll();
         }
         if (!batch.mergedRegions.isEmpty()) {
@@ -532,6 +533,8 @@ final class RegionMachine implements StateMachine {
         /// Whether rows went otherwise than by `writes`.
         private boolean movesRows;
 
+        private boolean hasIngested;
+
         /// @param content null for an entry without data
         ApplyResult add(CommittedEntry entry, @Nullable RegionEntry content) {
             Check.that(
@@ -554,6 +557,7 @@ final class RegionMachine implements StateMachine {
                     switch (content) {
                         case null -> new ApplyResult.Written();
                         case RegionEntry.Write write -> write(write);
+                        case RegionEntry.Ingest ingest -> ingest(ingest);
                         case RegionEntry.Split split -> split(split);
                         case RegionEntry.Collect collect -> collect(collect);
                         case RegionEntry.Destroy destroy -> destroy(destroy);
@@ -660,6 +664,25 @@ final class RegionMachine implements StateMachine {
                 }
             }
             applied = applied.withWritten(applied.unswept() + records, newest);
+            return new ApplyResult.Written();
+        }
+
+        /// At once and durably, before the batch: a crash in between has it done again. The versions are the first of their
+        /// keys, so they leave nothing to sweep.
+        private ApplyResult ingest(RegionEntry.Ingest ingest) {
+            if (isStale(ingest)) {
+                return new ApplyResult.StaleEpoch();
+            }
+            if (ingest.opensFor().isBefore(retention.safePoint())) {
+                return new ApplyResult.TooOld(retention.safePoint());
+            }
+            VersionFiles files = ingest.files();
+            files.ingestInto(Check.present(engine.sstFormat(), "all engines ingest, or none"));
+            hasIngested = true;
+            versionBytes += files.bytes();
+            applied =
+                    applied.withWritten(
+                            applied.unswept(), Timestamp.max(applied.newest(), files.commit()));
             return new ApplyResult.Written();
         }
 

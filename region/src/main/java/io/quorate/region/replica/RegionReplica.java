@@ -305,6 +305,7 @@ public final class RegionReplica {
             case RegionRequest.Export export -> open.reads.export(export, deadline);
             case RegionRequest.Ingest ingest ->
                     run(open, request, new IngestCommand(ingest), deadline);
+            case RegionRequest.Load rows -> open.writes.load(rows, deadline);
             case RegionRequest.ScanLocks scan -> open.reads.scanLocks(scan, deadline);
             case RegionRequest.Validate validate -> open.reads.validate(validate, deadline);
             case RegionRequest.Prewrite prewrite -> prewrite(open, prewrite, deadline);

@@ -21,7 +21,10 @@ import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.SstFormat;
+import io.quorate.region.command.LoadCommand;
 import io.quorate.region.command.StoreLocksCommand;
+import io.quorate.region.command.VersionFiles;
 import io.quorate.region.command.WriteCommand;
 import io.quorate.region.known.CachedRows;
 import io.quorate.region.mvcc.HeldLocks;
@@ -104,6 +107,16 @@ final class WritePipeline {
         return replyOf(new Attempt(header, keys, deadline, true, null).run(command));
     }
 
+    /// As [#runComputingCommit], for a page of a bulk load.
+    RegionReply load(RegionRequest.Load request, Deadline deadline) {
+        List<ByteSlice> keys = LoadCommand.keysOf(request);
+        SstFormat format = context.engine().sstFormat();
+        Attempt attempt = new Attempt(request.header(), keys, deadline, true, null);
+        attempt.loaded = request.page().range();
+        return replyOf(
+                attempt.run(newestRead -> new LoadCommand(request, keys, newestRead, format)));
+    }
+
     /// Runs the command of a lock request once, standing in line under the latches if a lock is in its way.
     Try tryOnce(RegionRequest.PessimisticLock request, WriteCommand command, Deadline deadline) {
         return new Attempt(request.header(), command.keys(), deadline, false, request)
@@ -173,6 +186,9 @@ final class WritePipeline {
 
         private ReadGuard.@Nullable Publication publication;
 
+        /// What a load publishes instead of its keys.
+        private @Nullable KeyRange loaded;
+
         Attempt(
                 RegionHeader header,
                 List<ByteSlice> keys,
@@ -235,7 +251,7 @@ final class WritePipeline {
             }
             Judged judged = evaluate(command, reign.held());
             RegionReply.Answer reply = judged.outcome().reply();
-            if (!judged.outcome().writes().isEmpty()) {
+            if (!judged.outcome().writes().isEmpty() || judged.outcome().files() != null) {
                 return new Decision.Proposed(propose(reign, judged), judged, reign);
             }
             change(reign.held(), judged);
@@ -267,7 +283,12 @@ final class WritePipeline {
 
         private Judged evaluate(Function<Timestamp, WriteCommand> command, HeldLocks held) {
             Timestamp newestRead = Timestamp.ZERO;
-            if (computesCommit) {
+            if (loaded != null) {
+                publication = guard.publish(loaded);
+                newestRead = guard.newestRead();
+                // Evaluation takes long, and earlier readers need not wait for it.
+                publication.willCommitAt(new Timestamp(newestRead.value() + 1));
+            } else if (computesCommit) {
                 publication =
                         guard.publish(
                                 context.faults().keeps(RegionFaults.Rule.READ_WAITS_FOR_PREWRITE)
@@ -319,9 +340,19 @@ final class WritePipeline {
 
         private Promise<ProposeResult> propose(Leadership.Reign reign, Judged judged) {
             // Not the current epoch: a split may have been applied since the keys were checked.
+            Timestamp opensFor = judged.command().opensFor();
+            VersionFiles files = judged.outcome().files();
+            if (files != null) {
+                context.env().metrics().counter("quorate_region_ingested_pages_total").increment();
+            }
             RegionEntry entry =
-                    new RegionEntry.Write(
-                            header.epoch(), judged.command().opensFor(), judged.outcome().writes());
+                    files == null
+                            ? new RegionEntry.Write(
+                                    header.epoch(), opensFor, judged.outcome().writes())
+                            : new RegionEntry.Ingest(
+                                    header.epoch(),
+                                    Check.present(opensFor, "a load has a start"),
+                                    files);
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {
                 throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)

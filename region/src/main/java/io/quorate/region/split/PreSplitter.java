@@ -50,6 +50,10 @@ public final class PreSplitter {
         this.partBytes = regionBytesMax / 2;
     }
 
+    public long regionBytesMax() {
+        return 2 * partBytes;
+    }
+
     /// See [RegionClient#prepareCommit].
     public void prepare(List<Mutation> mutations, long bytes) {
         if (bytes < Math.min(BULK_BYTES, partBytes)) {

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine;
 import java.util.EnumMap;
 import java.util.Map;
@@ -60,6 +61,19 @@ public final class MemoryEngine implements StorageEngine {
             }
         }
         write(batch);
+    }
+
+    @Override
+    public SstFormat sstFormat() {
+        return new MemorySsts(batch -> {
+            lock.lock();
+            try {
+                write(batch);
+                storage.ingest(incarnation, batch);
+            } finally {
+                lock.unlock();
+            }
+        });
     }
 
     @Override

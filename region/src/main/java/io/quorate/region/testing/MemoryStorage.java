@@ -1,5 +1,7 @@
 package io.quorate.region.testing;
 
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
 import java.util.EnumMap;
 import java.util.Map;
@@ -7,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// What a [MemoryEngine] leaves behind when its node crashes: everything up to its last flush, of all
-/// families at one moment. It outlives the incarnations of a node; each opens an engine of its own on
+/// families at one moment, and the files ingested since. It outlives the incarnations of a node; each opens an engine of its own on
 /// it, and only the newest of them can still flush.
 public final class MemoryStorage {
     private final ReentrantLock lock = new ReentrantLock();
@@ -36,6 +38,21 @@ public final class MemoryStorage {
         try {
             if (byIncarnation == incarnation) {
                 durable = new EnumMap<>(contents);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Keeps the puts of a batch, without what was written before it.
+    void ingest(long byIncarnation, EngineBatch batch) {
+        lock.lock();
+        try {
+            if (byIncarnation == incarnation) {
+                for (EngineBatch.Write put : batch.writes()) {
+                    ByteSlice value = Objects.requireNonNull(put.value());
+                    durable.put(put.family(), durable(put.family()).with(put.key(), value));
+                }
             }
         } finally {
             lock.unlock();

@@ -14,6 +14,7 @@ import io.quorate.region.api.CommittedTxn;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
@@ -254,6 +255,7 @@ class RegionCodecsTest {
                                 new Timestamp(5),
                                 100),
                         List.of(new Timestamp(4))),
+                new RegionRequest.Load(HEADER, new LoadPage(OTHER, KEY), START, true),
                 new RegionRequest.Ingest(
                         HEADER, new VersionPage(OTHER), new Timestamp(2), new Timestamp(4)),
                 new RegionRequest.RunProgram(
@@ -270,6 +272,7 @@ class RegionCodecsTest {
                 new RegionReply.Values(null, values),
                 new RegionReply.Resolved(null, 1_000_000, KEY),
                 new RegionReply.Resolved(null, 0, null),
+                new RegionReply.Loaded(null, List.of(new RegionReply.KeyValue(KEY, OTHER))),
                 new RegionReply.Exported(null, new VersionQuery.Result(new VersionPage(KEY), null)),
                 new RegionReply.Exported(
                         new KeyError.Locked(LOCK),

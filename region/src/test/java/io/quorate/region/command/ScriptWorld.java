@@ -461,6 +461,7 @@ final class ScriptWorld {
                     RegionReply.Collected _,
                     RegionReply.Resolved _,
                     RegionReply.Exported _,
+                    RegionReply.Loaded _,
                     RegionReply.ProgramResult _ ->
                     throw new IllegalArgumentException("no command answers " + answer);
         };

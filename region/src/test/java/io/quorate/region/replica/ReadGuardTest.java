@@ -39,6 +39,19 @@ class ReadGuardTest {
     }
 
     @Test
+    void readerMeetsALoadAnywhereInItsRange() {
+        ByteSlice inside = ByteSlice.utf8("f");
+        Timestamp read = new Timestamp(10);
+        ReadGuard.Publication load = guard.publish(new KeyRange(A, M));
+        assertThat(guard.hasPublications()).isTrue();
+        assertThat(guard.obstacle(List.of(M, inside), read)).isSameAs(load);
+        assertThat(guard.obstacle(new KeyRange(inside, inside.successor()), read)).isSameAs(load);
+        assertThat(guard.obstacle(new KeyRange(M, null), read)).isNull();
+        guard.withdraw(load);
+        assertThat(guard.hasPublications()).isFalse();
+    }
+
+    @Test
     void readerBeforeTheCommitPasses() {
         ReadGuard.Publication commit = guard.publish(List.of(A));
         commit.willCommitAt(new Timestamp(21));

@@ -4,9 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.ConstraintChecker;
+import io.quorate.sql.exec.dml.LoadingInsert;
+import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.plan.PlanNode;
 
 /// An INSERT run once per row of COPY, which is one statement all the same: what its rows refer to is
 /// looked for in batches, and where they refer to each other, at the end. For one thread.
@@ -23,6 +26,13 @@ public final class RepeatedInsert {
         Operator insert = frame(context).operator(plan.physical().root());
         insert.open();
         insert.close();
+    }
+
+    /// As [#row], into a bulk load.
+    ///
+    /// @param line see [TableLoad#add]
+    public void load(ExecutionContext context, TableLoad load, long line) {
+        LoadingInsert.run((PlanNode.Insert) plan.physical().root(), frame(context), load, line);
     }
 
     /// Looks for what the rows so far refer to in other tables.

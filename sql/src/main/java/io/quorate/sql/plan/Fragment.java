@@ -44,7 +44,9 @@ public record Fragment(
         /// chance. There is no filter.
         ///
         /// @param seed what chance begins with
-        record Sample(long seed) implements Output {}
+        ///
+        /// @param lotEnd rows that draw this lot or a larger one are not wanted in the sample
+        record Sample(long seed, long lotEnd) implements Output {}
     }
 
     /// An aggregate with accumulators that can travel.

@@ -125,9 +125,13 @@ public final class TableRows {
     }
 
     public ByteSlice rowValue(@Nullable Object[] row) {
-        ByteWriter out = new ByteWriter(64);
+        return rowValue(row, new ByteWriter(64), new ByteWriter(32));
+    }
+
+    /// With buffers that the caller keeps for many rows.
+    public ByteSlice rowValue(@Nullable Object[] row, ByteWriter out, ByteWriter scratch) {
+        out.clear();
         out.putByte(ROW_VERSION);
-        ByteWriter scratch = new ByteWriter(32);
         for (int i = 0; i < storedInValue.length; i++) {
             if (storedInValue[i]) {
                 writeColumn(table.columns().get(i), row[i], out, scratch);

@@ -10,6 +10,7 @@ import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.CopyOutSource;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
@@ -17,10 +18,11 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
-import io.quorate.sql.ddl.schema.RowTarget;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RepeatedInsert;
+import io.quorate.sql.exec.constraint.DuplicateKey;
+import io.quorate.sql.exec.load.TableLoad;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
@@ -29,6 +31,7 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.row.TableRows;
 import io.quorate.sql.session.copy.BinaryCopyDecoder;
 import io.quorate.sql.session.copy.BinaryCopyEncoder;
 import io.quorate.sql.session.copy.CopyDecoder;
@@ -48,13 +51,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// COPY, both ways. Into a table it runs a prepared INSERT once per row, in the session's transaction;
-/// out of one, or of a query, it runs a SELECT.
+/// COPY, both ways. Into a table it runs a prepared INSERT once per row, in the session's transaction or as
+/// a bulk load; out of one, or of a query, it runs a SELECT.
 final class CopyStatements {
     /// So many rows are checked against unique indexes at once.
     private static final int ROWS_PER_LOCK = 1000;
-
-    private static final @Nullable Object[] NO_VALUES = new Object[0];
 
     private final SqlSession session;
     private final Services services;
@@ -273,7 +274,14 @@ final class CopyStatements {
         private final Schema schema;
         private final RepeatedInsert insert;
         private final @Nullable CompiledPlan filter;
-        private final RowTarget target;
+
+        /// The current row, as the parameters of `context`.
+        private final @Nullable Object[] values;
+
+        private final ExecutionContext context;
+
+        /// Null if the rows go into the transaction.
+        private final @Nullable TableLoad load;
 
         /// Whether it commits by itself, so that what is wrong is told instead of the number of rows.
         private final boolean isAlone;
@@ -299,12 +307,30 @@ final class CopyStatements {
             this.isAlone = isAlone;
             this.filter = filter;
             insert = new RepeatedInsert(plan);
-            target = transactions.targetFor(table, transaction);
             session.calls().beginStatement(schema);
+            values = new Object[columns.size()];
+            context = context(transaction, values, schema);
+            load = transactions.allowsLoadInto(table) ? newLoad() : null;
             decoder =
                     options.binary()
                             ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
                             : new CopyDecoder(options, table.name(), names(columns), this::textRow);
+        }
+
+        private TableLoad newLoad() {
+            List<IndexDescriptor> indexes =
+                    table.secondary().stream()
+                            .filter(index -> index.state() != IndexDescriptor.State.DELETE_ONLY)
+                            .toList();
+            return transactions
+                    .changes()
+                    .newLoad(new TableRows(table), indexes, context.workspace(), this::duplicate);
+        }
+
+        private QuorateException duplicate(
+                IndexDescriptor index, @Nullable Object[] row, long line) {
+            QuorateException error = DuplicateKey.error(table, index, row, format, schema);
+            return line == TableLoad.NO_LINE ? error : error.withContext(line(line));
         }
 
         @Override
@@ -329,9 +355,11 @@ final class CopyStatements {
             if (warning != null) {
                 session.notice(new Session.Notice("WARNING", "01000", warning, null, null));
             }
-            insert.finish(context(target.transaction(), NO_VALUES, schema));
-            target.transaction().endStatement();
-            target.finish();
+            insert.finish(context);
+            context.transaction().endStatement();
+            if (load != null) {
+                load.finish();
+            }
             if (isAlone) {
                 transactions.commit();
             }
@@ -361,15 +389,13 @@ final class CopyStatements {
         }
 
         private void textRow(List<@Nullable String> fields) {
-            @Nullable Object[] values = new Object[fields.size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = decoded(columns.get(i), fields.get(i));
             }
-            row(values);
+            row();
         }
 
         private void binaryRow(List<@Nullable ByteSlice> fields) {
-            @Nullable Object[] values = new Object[fields.size()];
             for (int i = 0; i < values.length; i++) {
                 ByteSlice field = fields.get(i);
                 try {
@@ -381,28 +407,32 @@ final class CopyStatements {
                     throw error.withContext(line() + ", column " + columns.get(i).name());
                 }
             }
-            row(values);
+            row();
         }
 
-        private void row(@Nullable Object[] values) {
+        private void row() {
             Cancellation.step();
-            ExecutionContext context = context(target.transaction(), values, schema);
             try {
-                if (!isWanted(context)) {
+                if (!isWanted()) {
                     return;
                 }
-                insert.row(context);
+                if (load == null) {
+                    insert.row(context);
+                } else {
+                    insert.load(context, load, decoder.lineNumber());
+                }
             } catch (QuorateException error) {
                 // A text decoder adds the line itself.
                 throw options.binary() ? error.withContext(line()) : error;
             }
             rows++;
             try {
-                if (rows % ROWS_PER_LOCK == 0) {
-                    target.transaction().endStatement();
+                if (load != null) {
+                    load.endRow();
+                } else if (rows % ROWS_PER_LOCK == 0) {
+                    context.transaction().endStatement();
                     insert.endBatch(context);
                 }
-                target.endRow();
             } catch (QuorateException error) {
                 // Any row of the batch may be the cause.
                 throw error.withContext(
@@ -410,7 +440,7 @@ final class CopyStatements {
             }
         }
 
-        private boolean isWanted(ExecutionContext context) {
+        private boolean isWanted() {
             if (filter == null) {
                 return true;
             }
@@ -432,7 +462,11 @@ final class CopyStatements {
         }
 
         private String line() {
-            return "COPY " + table.name() + ", line " + decoder.lineNumber();
+            return line(decoder.lineNumber());
+        }
+
+        private String line(long number) {
+            return "COPY " + table.name() + ", line " + number;
         }
     }
 

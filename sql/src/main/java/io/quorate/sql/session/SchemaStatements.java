@@ -44,6 +44,7 @@ import io.quorate.sql.exec.ComputedColumns;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Expression;
@@ -500,8 +501,8 @@ final class SchemaStatements implements JobSession {
     }
 
     @Override
-    public int nextHiddenRow() {
-        return transactions.nextHiddenRow();
+    public Workspace workspace() {
+        return session.workspaces().shared();
     }
 
     private BindContext bindContext() {

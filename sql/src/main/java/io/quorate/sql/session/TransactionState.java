@@ -11,7 +11,6 @@ import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.schema.RowTarget;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -367,10 +366,9 @@ final class TransactionState {
         return publisher;
     }
 
-    /// Where to write the rows of a load.
-    RowTarget targetFor(TableDescriptor table, Transaction open) {
-        SchemaTransaction own = changes;
-        return own == null ? RowTarget.in(open) : own.targetFor(table, !savepoints.isEmpty());
+    /// See [SchemaTransaction#allowsLoadInto]. A rollback to a savepoint could not take such rows back.
+    boolean allowsLoadInto(TableDescriptor table) {
+        return changes != null && savepoints.isEmpty() && changes.allowsLoadInto(table);
     }
 
     /// The session's temporary objects.

@@ -242,6 +242,9 @@ public interface Transaction {
         /// interrupted.
         @Nullable Piece next();
 
+        /// Offers a cheaper program for the rows that no region was asked for yet. The results of either must do.
+        default void continueWith(ByteSlice code) {}
+
         /// What it took so far.
         Effort effort();
 

@@ -28,6 +28,11 @@ public interface TransactionManager {
     ///     is kept
     Transaction readAt(Timestamp snapshot);
 
+    /// For bulk loads.
+    default PageLoader loader() {
+        return new TransactionalLoader(this);
+    }
+
     /// One page of committed versions. Throws SNAPSHOT_TOO_OLD if garbage collection has passed the query's `since`.
     ///
     /// @param query its `until` is even, and not after the oracle's time

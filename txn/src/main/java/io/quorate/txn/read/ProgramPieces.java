@@ -43,7 +43,7 @@ public final class ProgramPieces implements ProgramCursor {
 
     private final Env env;
     private final SnapshotReader reader;
-    private final Program program;
+    private volatile Program program;
 
     /// Ends what is under way.
     private final Cancellation closing = new Cancellation();
@@ -124,6 +124,11 @@ public final class ProgramPieces implements ProgramCursor {
                 Cancellation.check();
             }
         }
+    }
+
+    @Override
+    public void continueWith(ByteSlice code) {
+        program = new Program(code, program.isBrief());
     }
 
     /// Makes a part of what lies in each region. False where all lies in one.

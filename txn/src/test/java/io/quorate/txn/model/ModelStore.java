@@ -64,7 +64,7 @@ public final class ModelStore {
             case RegionRequest.ScanLocks scan -> scanLocks(scan);
             case RegionRequest.Split _ -> throw Check.unreachable("no coordinator splits");
             case RegionRequest.TransferLeader _ -> throw Check.unreachable("nor moves leaders");
-            case RegionRequest.Export _, RegionRequest.Ingest _ ->
+            case RegionRequest.Export _, RegionRequest.Ingest _, RegionRequest.Load _ ->
                     throw new UnsupportedOperationException("the model has no backups");
             case RegionRequest.Collect _, RegionRequest.Destroy _ ->
                     throw Check.unreachable("nor lets the past go");

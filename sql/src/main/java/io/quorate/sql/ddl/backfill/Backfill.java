@@ -11,26 +11,26 @@ import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
-import io.quorate.sql.ddl.schema.RowTarget;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.encoding.TypeText;
-import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the entries of a new index, or the rows of a table under a new primary index, while nobody
 /// else writes to the table. The entries lie under an index number that no schema knows yet, so they
-/// can be committed piece by piece: a failure leaves keys that nobody will ever read.
+/// can be committed in pages: a failure leaves keys that nobody will ever read.
 public final class Backfill {
     private static final int ROWS_PER_PAGE = 1_000;
 
@@ -38,7 +38,7 @@ public final class Backfill {
     private final Schema schema;
     private final SessionFormat format;
     private final List<String> searchPath;
-    private final IntSupplier hiddenRowNumbers;
+    private final Workspace workspace;
 
     /// Reads with the session's transaction, which sees the rows of its own writing, too.
     public Backfill(DdlSession session) {
@@ -46,7 +46,7 @@ public final class Backfill {
         schema = changes.known();
         format = session.format();
         searchPath = session.searchPath();
-        hiddenRowNumbers = session::nextHiddenRow;
+        workspace = session.workspace();
     }
 
     /// Enters every row of `table` into `index`.
@@ -56,12 +56,13 @@ public final class Backfill {
             TableDescriptor table,
             IndexDescriptor index,
             Consumer<@Nullable Object[]> hiddenColumns) {
-        TableRows rows = new TableRows(table);
+        TableLoad load = newLoad(new TableRows(table), List.of(index));
         copy(
                 table,
-                (target, entries, key, row) -> {
+                load,
+                (key, row) -> {
                     hiddenColumns.accept(row);
-                    addEntry(entries, rows, index, row, key);
+                    load.addEntries(key, row, TableLoad.NO_LINE);
                 });
     }
 
@@ -73,19 +74,17 @@ public final class Backfill {
             TableDescriptor after,
             UnaryOperator<@Nullable Object[]> conversion) {
         TableRows rows = new TableRows(after);
+        TableLoad load = newLoad(rows, after.secondary());
+        boolean keepsKeys = before.hasHiddenRowId() && after.hasHiddenRowId();
         copy(
                 before,
-                (target, entries, oldKey, oldRow) -> {
+                load,
+                (oldKey, oldRow) -> {
                     @Nullable Object[] row = conversion.apply(oldRow);
-                    ByteSlice key =
-                            !after.hasHiddenRowId()
-                                    ? rows.rowKey(row)
-                                    : before.hasHiddenRowId()
-                                            ? rows.movedKey(oldKey)
-                                            : rows.newHiddenKey(
-                                                    target.transaction().start(),
-                                                    hiddenRowNumbers.getAsInt());
-                    insert(target, entries, rows, key, row);
+                    load.add(
+                            keepsKeys ? rows.movedKey(oldKey) : load.newKey(row),
+                            row,
+                            TableLoad.NO_LINE);
                 });
     }
 
@@ -95,77 +94,40 @@ public final class Backfill {
     /// @return how many
     public long load(
             TableDescriptor table, Execution source, Consumer<@Nullable Object[]> hiddenColumns) {
-        TableRows rows = new TableRows(table);
-        RowTarget target = target();
-        SortedEntries entries = new SortedEntries(target);
+        TableLoad load = newLoad(new TableRows(table), table.secondary());
         long count = 0;
         for (@Nullable Object[] next = source.next(); next != null; next = source.next()) {
             @Nullable Object[] row = Arrays.copyOf(next, table.columns().size());
             hiddenColumns.accept(row);
-            ByteSlice key =
-                    rows.newHiddenKey(target.transaction().start(), hiddenRowNumbers.getAsInt());
-            insert(target, entries, rows, key, row);
+            load.add(load.newKey(row), row, TableLoad.NO_LINE);
+            load.endRow();
             count++;
         }
-        entries.finish();
+        load.finish();
         return count;
     }
 
-    private interface RowWriter {
-        void write(RowTarget target, SortedEntries entries, ByteSlice key, @Nullable Object[] row);
+    private TableLoad newLoad(TableRows rows, List<IndexDescriptor> indexes) {
+        return changes.newLoad(
+                rows, indexes, workspace, (index, row, _) -> duplicate(rows.table(), index, row));
     }
 
-    private void copy(TableDescriptor table, RowWriter writer) {
+    /// Hands each row of a table to `writer`, which adds to the load, and finishes that.
+    private void copy(
+            TableDescriptor table,
+            TableLoad load,
+            BiConsumer<ByteSlice, @Nullable Object[]> writer) {
         TableRows rows = new TableRows(table);
         KeyRange range = Keys.ofIndex(table, table.primary());
-        RowTarget target = target();
-        SortedEntries entries = new SortedEntries(target);
         try (Transaction.RowCursor cursor =
                 changes.transaction().scan(range, false, ROWS_PER_PAGE)) {
             for (KeyValue row = cursor.next(); row != null; row = cursor.next()) {
                 Cancellation.step();
-                writer.write(target, entries, row.key(), rows.decode(row.key(), row.value()));
+                writer.accept(row.key(), rows.decode(row.key(), row.value()));
+                load.endRow();
             }
         }
-        entries.finish();
-    }
-
-    /// A transaction that keeps its snapshot would not see what others commit, be it on its behalf.
-    private RowTarget target() {
-        return changes.keepsSnapshot() ? RowTarget.in(changes.transaction()) : changes.newPieces();
-    }
-
-    private void insert(
-            RowTarget target,
-            SortedEntries entries,
-            TableRows rows,
-            ByteSlice key,
-            @Nullable Object[] row) {
-        TableDescriptor table = rows.table();
-        target.transaction()
-                .insert(key, rows.rowValue(row), (_, _) -> duplicate(table, table.primary(), row));
-        target.endRow();
-        for (IndexDescriptor index : table.secondary()) {
-            addEntry(entries, rows, index, row, key);
-        }
-    }
-
-    private void addEntry(
-            SortedEntries entries,
-            TableRows rows,
-            IndexDescriptor index,
-            @Nullable Object[] row,
-            ByteSlice rowKey) {
-        if (!rows.isIn(index, row)) {
-            return;
-        }
-        TableRows.IndexEntry entry = rows.entry(index, row, rowKey);
-        DuplicateError duplicate = null;
-        if (entry.mustBeUnique()) {
-            @Nullable Object[] indexed = rows.columnsOf(index, row);
-            duplicate = (_, _) -> duplicate(rows.table(), index, indexed);
-        }
-        entries.add(entry.key(), entry.value(), duplicate);
+        load.finish();
     }
 
     public QuorateException duplicate(

@@ -77,7 +77,7 @@ public final class Databases {
         if (owner != null) {
             setOwner.accept(database.oid(), owner);
         }
-        copy.writeTo(database, changes, sequences);
+        copy.writeTo(database, session, sequences);
     }
 
     public void alter(ObjectStatement.AlterDatabase statement) {

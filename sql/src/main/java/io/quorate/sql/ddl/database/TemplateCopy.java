@@ -15,8 +15,9 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.schema.RowTarget;
+import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.exec.load.PageWriter;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.stored.BoundIds;
@@ -63,7 +64,8 @@ final class TemplateCopy {
         return numbers.apply(template.database().copyAs(oid, name), (sql, _) -> sql);
     }
 
-    void writeTo(DatabaseDescriptor database, SchemaTransaction changes, Sequences sequences) {
+    void writeTo(DatabaseDescriptor database, DdlSession session, Sequences sequences) {
+        SchemaTransaction changes = session.changes();
         SchemaObjects copies =
                 numbers.apply(objects, new BoundIds(template, numbers::id)::replaceIn);
         changes.changeIn(database.oid(), out -> out.putAll(copies), _ -> copies);
@@ -75,7 +77,7 @@ final class TemplateCopy {
         // The transaction's snapshot moves only at the end, so all tables are read at one
         // timestamp.
         changes.admitReads(objects.tables().values());
-        RowTarget target = changes.newPieces();
+        PageWriter target = changes.newPageWriter(session.workspace());
         for (TableDescriptor table : objects.tables().values()) {
             List<ByteSlice> from = Keys.prefixesOf(table);
             List<ByteSlice> to = Keys.prefixesOf(copyOf(table.oid(), copies.tables()));
@@ -91,16 +93,17 @@ final class TemplateCopy {
     }
 
     private static void copyKeys(
-            Transaction source, ByteSlice from, ByteSlice to, RowTarget target) {
+            Transaction source, ByteSlice from, ByteSlice to, PageWriter target) {
         try (Transaction.RowCursor rows = source.scan(KeyRange.prefix(from), false, 0)) {
             for (KeyValue row = rows.next(); row != null; row = rows.next()) {
                 ByteWriter key = new ByteWriter(row.key().length());
                 key.putRaw(to);
                 key.putRaw(row.key().slice(from.length()));
-                target.transaction().put(key.toSlice(), row.value());
-                target.endRow();
+                target.add(key.toSlice(), row.value(), null);
+                target.sendIfFull();
                 Cancellation.check();
             }
         }
+        target.endRun();
     }
 }

@@ -165,20 +165,23 @@ final class IndexJob {
                                     }
                                     rowsTotal = rowsTotal == 0 ? countRows(table) : rowsTotal;
                                     return Optional.of(
-                                            new OnlineBackfill(schemas, table, index, session));
+                                            new OnlineBackfill(
+                                                    schemas, table, index, session, rowsTotal));
                                 })
                         .orElse(null);
-        while (backfill != null && isCurrent(table, schemas.catalog())) {
-            locks.requireHeld();
-            OnlineBackfill.Outcome outcome = backfill.advance();
-            report(IndexProgress.SCANNING, backfill.rowsDone());
-            if (outcome == OnlineBackfill.Outcome.DONE) {
-                return true;
+        try (backfill) {
+            while (backfill != null && isCurrent(table, schemas.catalog())) {
+                locks.requireHeld();
+                OnlineBackfill.Outcome outcome = backfill.advance();
+                report(IndexProgress.SCANNING, backfill.rowsDone());
+                if (outcome == OnlineBackfill.Outcome.DONE) {
+                    return true;
+                }
+                if (outcome == OnlineBackfill.Outcome.BLOCKED) {
+                    awaitWriters();
+                }
+                Cancellation.check();
             }
-            if (outcome == OnlineBackfill.Outcome.BLOCKED) {
-                awaitWriters();
-            }
-            Cancellation.check();
         }
         return false;
     }

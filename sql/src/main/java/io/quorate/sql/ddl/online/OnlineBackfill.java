@@ -3,49 +3,48 @@ package io.quorate.sql.ddl.online;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.exec.load.EntrySorter;
 import io.quorate.sql.row.Keys;
-import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the missing entries to an index that all writers maintain. Each batch is one optimistic
-/// transaction that reads rows, writes their entries and advances the checkpoint.
+/// Adds the missing entries to an index that all writers maintain, in a few batches with a checkpoint after each.
 ///
-/// It locks no rows. A writer that outdates an entry locks and deletes its key, whether or not it
-/// exists, so a batch that read the old row fails on that key and runs again. Writers that change no
-/// indexed column never meet the backfill.
-final class OnlineBackfill {
-    private static final int BATCH_ROWS_MAX = 1_024;
-    private static final long BATCH_BYTES_MAX = 1 << 20;
+/// A batch reads its rows at one snapshot, sorts their entries, and loads them in pages: in the order of the rows, each
+/// entry would cost every replica a random access. Regions refuse the entries whose keys a writer has touched since the
+/// snapshot, and [EntryRepair] takes over those rows. A writer that outdates an entry locks and deletes its key, whether
+/// or not it exists, so no stale entry is loaded.
+final class OnlineBackfill implements AutoCloseable {
+    /// More batches lose less when a node dies; in fewer, the sorted entries lie closer together.
+    private static final int BATCHES = 5;
 
-    /// A batch holds prewrite locks while it waits, so it gives up almost at once: before the deadlock
-    /// detector hears of it, which might choose the writer as the victim.
-    private static final long LOCK_TIMEOUT_MILLIS = 10;
+    private static final int BATCH_ROWS_MIN = 1_024;
+
+    /// A writer of one of a page's keys waits for the whole page.
+    private static final int PAGE_ROWS_MAX = 4_096;
+
+    private static final int PAGE_BYTES_MAX = 512 << 10;
 
     private final SchemaManager schemas;
-    private final TableDescriptor table;
-    private final IndexDescriptor index;
-    private final TableRows rows;
+    private final DdlSession session;
+    private final long indexOid;
+    private final IndexedRows rows;
+    private final EntryRepair repair;
     private final KeyRange range;
     private final ByteSlice end;
-    private final Consumer<@Nullable Object[]> hiddenColumns;
-    private final Backfill errors;
-    private int batchRows = BATCH_ROWS_MAX;
+    private final long batchRows;
+    private @Nullable Batch batch;
+
+    /// Includes the rows that are left to `repair`.
     private long rowsDone;
 
     enum Outcome {
@@ -55,112 +54,133 @@ final class OnlineBackfill {
         DONE
     }
 
-    /// @param indexed the row's values in the index's columns
-    private record Wanted(IndexEntry entry, ByteSlice rowKey, @Nullable Object[] indexed) {}
-
     /// Needs the session's transaction only while it is constructed.
+    ///
+    /// @param rowsTotal about how many the table has
     OnlineBackfill(
             SchemaManager schemas,
             TableDescriptor table,
             IndexDescriptor index,
-            DdlSession session) {
+            DdlSession session,
+            long rowsTotal) {
         this.schemas = schemas;
-        this.table = table;
-        this.index = index;
-        rows = new TableRows(table);
+        this.session = session;
+        indexOid = index.oid();
+        rows = new IndexedRows(table, index, session);
+        repair = new EntryRepair(schemas, rows);
         range = Keys.ofIndex(table, table.primary());
         end = Check.present(range.end(), "an index has an end");
-        hiddenColumns = session.hiddenColumns(table);
-        errors = new Backfill(session);
+        batchRows = Math.max(BATCH_ROWS_MIN, rowsTotal / BATCHES + 1);
     }
 
     long rowsDone() {
-        return rowsDone;
+        return rowsDone - repair.rowsLeft();
     }
 
-    /// Tries the next batch. Throws UNIQUE_VIOLATION for a duplicate.
+    /// Takes the next step. Throws UNIQUE_VIOLATION for a duplicate.
     Outcome advance() {
-        Transaction transaction = schemas.beginOptimistic();
-        try {
-            transaction.setLockTimeout(LOCK_TIMEOUT_MILLIS);
-            JobRecord record = fill(transaction, JobRecord.read(transaction, index.oid()));
-            record.write(transaction, index.oid());
-            transaction.commit(Timestamp.MAX);
-            schemas.env().metrics().counter("quorate_sql_index_backfill_batches_total").increment();
-            rowsDone = record.rowsDone();
-            batchRows = Math.min(BATCH_ROWS_MAX, 2 * batchRows);
-            return record.nextKey().equals(end) ? Outcome.DONE : Outcome.MORE;
-        } catch (QuorateException error) {
-            boolean isLocked = error.code() == ErrorCode.LOCK_NOT_AVAILABLE;
-            if (!isLocked
-                    && error.code() != ErrorCode.SERIALIZATION_FAILURE
-                    && error.code() != ErrorCode.NEWER_ROW) {
-                throw error;
-            }
-            schemas.env()
-                    .metrics()
-                    .counter("quorate_sql_index_backfill_conflicts_total")
-                    .increment();
-            boolean isBlocked = isLocked && batchRows == 1;
-            batchRows = Math.max(1, batchRows / 4);
-            return isBlocked ? Outcome.BLOCKED : Outcome.MORE;
-        } finally {
-            transaction.rollback();
+        if (repair.rowsLeft() > 0) {
+            return repair.advance() ? Outcome.MORE : Outcome.BLOCKED;
+        }
+        Batch current = batch;
+        if (current == null) {
+            current = new Batch();
+            batch = current;
+            current.scan();
+        }
+        if (current.loadPage()) {
+            return Outcome.MORE;
+        }
+        current.checkpoint();
+        close();
+        return current.reached.nextKey().equals(end) ? Outcome.DONE : Outcome.MORE;
+    }
+
+    @Override
+    public void close() {
+        if (batch != null) {
+            batch.entries.close();
+            batch.snapshot.rollback();
+            batch = null;
         }
     }
 
-    /// Returns the new checkpoint.
-    private JobRecord fill(Transaction transaction, JobRecord stored) {
-        if (stored.nextKey().equals(end)) {
-            return stored;
-        }
-        // A checkpoint outside the table is from before a rewrite.
-        boolean resumes = range.contains(stored.nextKey());
-        ByteSlice next = resumes ? stored.nextKey() : range.start();
-        Map<ByteSlice, Wanted> wanted = new TreeMap<>();
-        int count = 0;
-        long bytes = 0;
-        try (Transaction.RowCursor cursor =
-                transaction.scan(new KeyRange(next, end), false, batchRows)) {
-            while (count < batchRows && bytes < BATCH_BYTES_MAX) {
+    private final class Batch {
+        /// Runs until the entries are loaded, so that garbage collection keeps the writers' deletions.
+        private final Transaction snapshot = schemas.beginOptimistic();
+
+        private final EntrySorter entries = new EntrySorter(session.workspace());
+        private final LoadPage.Builder page = new LoadPage.Builder();
+        private JobRecord begun = JobRecord.begun(0);
+        private JobRecord reached = begun;
+
+        void scan() {
+            begun = JobRecord.read(snapshot, indexOid);
+            reached = begun;
+            if (begun.nextKey().equals(end)) {
+                rowsDone = begun.rowsDone();
+                return;
+            }
+            // A checkpoint outside the table is from before a rewrite.
+            boolean resumes = range.contains(begun.nextKey());
+            long rowsBefore = resumes ? begun.rowsDone() : 0;
+            rowsDone = rowsBefore;
+            KeyRange rest = new KeyRange(resumes ? begun.nextKey() : range.start(), end);
+            try (Transaction.RowCursor cursor = snapshot.scan(rest, false, BATCH_ROWS_MIN)) {
+                long count = 0;
                 KeyValue row = cursor.next();
-                if (row == null) {
-                    next = end;
-                    break;
+                for (; row != null && count < batchRows; row = cursor.next()) {
+                    Cancellation.step();
+                    IndexEntry entry = rows.entryOf(row.key(), row.value());
+                    if (entry == null) {
+                        rowsDone++;
+                    } else {
+                        entries.add(entry.key(), entry.value());
+                    }
+                    count++;
                 }
-                Cancellation.step();
-                want(row, wanted);
-                next = row.key().successor();
-                bytes += row.key().length() + row.value().length();
-                count++;
+                ByteSlice next = row == null ? end : row.key();
+                reached = new JobRecord(begun.replaces(), next, rowsBefore + count);
             }
         }
-        writeMissing(transaction, wanted);
-        return new JobRecord(stored.replaces(), next, (resumes ? stored.rowsDone() : 0) + count);
-    }
 
-    private void want(KeyValue stored, Map<ByteSlice, Wanted> wanted) {
-        @Nullable Object[] row = rows.decode(stored.key(), stored.value());
-        hiddenColumns.accept(row);
-        if (rows.isIn(index, row)) {
-            IndexEntry entry = rows.entry(index, row, stored.key());
-            if (wanted.put(entry.key(), new Wanted(entry, stored.key(), rows.columnsOf(index, row)))
-                    != null) {
-                throw errors.duplicate(table, index, row);
+        /// False if no entry was left.
+        boolean loadPage() {
+            int count = 0;
+            for (;
+                    count < PAGE_ROWS_MAX && page.bytes() < PAGE_BYTES_MAX && entries.next();
+                    count++) {
+                if (entries.isRepeated()) {
+                    ByteSlice rowKey = rows.rowKeyOf(entries.key(), entries.value());
+                    throw rows.duplicate(
+                            rowKey,
+                            Check.present(snapshot.get(rowKey), "the snapshot has the row"));
+                }
+                page.add(entries.key(), entries.value());
             }
+            LoadPage full = page.take();
+            if (full == null) {
+                return false;
+            }
+            for (KeyValue refused : schemas.loader().backfill(full, snapshot.readTimestamp())) {
+                repair.add(rows.rowKeyOf(refused.key(), refused.value()));
+            }
+            rowsDone += count;
+            return true;
         }
-    }
 
-    /// Entries are never stale, so one that names another row proves a duplicate in this snapshot.
-    private void writeMissing(Transaction transaction, Map<ByteSlice, Wanted> wanted) {
-        Map<ByteSlice, ByteSlice> present = transaction.getAll(List.copyOf(wanted.keySet()));
-        wanted.forEach((key, each) -> {
-            ByteSlice value = present.get(key);
-            if (value == null) {
-                transaction.put(key, each.entry().value());
-            } else if (!rows.rowKeyOf(index, key, value).equals(each.rowKey())) {
-                throw errors.duplicate(table, index, each.indexed());
+        /// Leaves the record alone if another node that runs the same job has changed it.
+        void checkpoint() {
+            Transaction transaction = schemas.beginOptimistic();
+            try {
+                if (JobRecord.read(transaction, indexOid).equals(begun)) {
+                    reached.write(transaction, indexOid);
+                    transaction.commit(Timestamp.MAX);
+                }
+            } finally {
+                transaction.rollback();
             }
-        });
+            schemas.env().metrics().counter("quorate_sql_index_backfill_batches_total").increment();
+        }
     }
 }

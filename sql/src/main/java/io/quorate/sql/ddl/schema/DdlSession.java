@@ -13,6 +13,7 @@ import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
@@ -98,8 +99,8 @@ public interface DdlSession {
     /// @param command that would change it
     void refusePending(TableDescriptor table, String command);
 
-    /// A number for a row without a primary key, unique in the transaction.
-    int nextHiddenRow();
+    /// Memory and temporary files for the statement; they are released after it.
+    Workspace workspace();
 
     /// As [io.quorate.sql.bind.Binder#updatable], against the schema as changed so far.
     @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason);

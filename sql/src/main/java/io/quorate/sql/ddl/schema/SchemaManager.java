@@ -23,6 +23,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
@@ -284,6 +285,15 @@ public final class SchemaManager {
         return transactions.begin(
                 new TransactionOptions(
                         Isolation.READ_COMMITTED, LockMode.OPTIMISTIC, false, false, 0));
+    }
+
+    public PageLoader loader() {
+        return transactions.loader();
+    }
+
+    /// A timestamp that nothing else ever has.
+    public Timestamp newTimestamp() {
+        return oracle.next();
     }
 
     /// A transaction of the catalog's own.

@@ -7,6 +7,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
@@ -21,11 +22,16 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.load.KeySink;
+import io.quorate.sql.exec.load.PageWriter;
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
 import io.quorate.sql.row.Keys;
+import io.quorate.sql.row.TableRows;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
@@ -76,8 +82,6 @@ public final class SchemaTransaction {
 
     /// The counters of the sequences that it dropped or changed.
     private final Set<Long> oldCounters = new TreeSet<>();
-
-    private final List<Pieces> loads = new ArrayList<>();
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
@@ -294,7 +298,6 @@ public final class SchemaTransaction {
 
     /// Takes back the changes since a mark. Their blocks stay until a writer or the end lifts them.
     public void rollbackTo(Mark mark) {
-        dropPieces();
         footprints.subList(mark.footprints(), footprints.size()).clear();
         takenOver.subList(mark.takenOver(), takenOver.size()).clear();
         overlay.rollbackTo(mark.edits());
@@ -436,32 +439,35 @@ public final class SchemaTransaction {
         put(table.withStorage(storage));
     }
 
-    /// Where to write the rows of a load into a table: where nobody else can see them before this
-    /// transaction commits, they need not be part of it.
-    ///
-    /// @param mayGoBack whether the transaction may go back to before the load and yet commit
-    public RowTarget targetFor(TableDescriptor table, boolean mayGoBack) {
+    /// Whether rows may be loaded into a table outside this transaction: nobody else can see them before it commits, and
+    /// it has not touched the table's keys itself.
+    public boolean allowsLoadInto(TableDescriptor table) {
         boolean isUnseen =
                 !temporary.has(table)
                         && (created.contains(table.oid())
                                 || emptied.contains(table.primary().storage()));
         return isUnseen
-                        && table.isCheckedByItself()
-                        && !keepsSnapshot
-                        && !mayGoBack
-                        && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched)
-                ? newPieces()
-                : RowTarget.in(transaction);
+                && table.isCheckedByItself()
+                && !keepsSnapshot
+                && Keys.ofTable(table).stream().noneMatch(transaction::hasTouched);
     }
 
-    public RowTarget newPieces() {
-        loads.add(new Pieces(manager, transaction));
-        return loads.getLast();
+    /// Begins a load under key prefixes that no committed schema knows.
+    ///
+    /// @param indexes the secondary ones to fill
+    public TableLoad newLoad(
+            TableRows rows,
+            List<IndexDescriptor> indexes,
+            Workspace workspace,
+            TableLoad.Duplicates duplicates) {
+        // A transaction that keeps its snapshot would not see what others commit, be it on its
+        // behalf.
+        KeySink sink = keepsSnapshot ? KeySink.in(transaction) : newPageWriter(workspace);
+        return new TableLoad(rows, indexes, sink, workspace, duplicates, manager::newTimestamp);
     }
 
-    private void dropPieces() {
-        loads.forEach(Pieces::drop);
-        loads.clear();
+    public PageWriter newPageWriter(Workspace workspace) {
+        return new PageWriter(manager.env(), manager.loader(), transaction, workspace);
     }
 
     public void put(TableDescriptor table) {
@@ -687,7 +693,6 @@ public final class SchemaTransaction {
     public void afterRollback() {
         publisher.unlockVersion();
         memory.release();
-        dropPieces();
         unblock();
     }
 

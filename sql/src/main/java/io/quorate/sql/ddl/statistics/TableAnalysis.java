@@ -57,6 +57,7 @@ final class TableAnalysis {
     private final TableDescriptor table;
     private final List<ColumnDescriptor> columns;
     private final Fragment fragment;
+    private final long seed;
     private final SampledRows sampled;
     private final ByteWriter bytes = new ByteWriter(64);
     private List<@Nullable Object[]> sample = List.of();
@@ -79,12 +80,13 @@ final class TableAnalysis {
                 rows.keyTypes(keyColumns).stream()
                         .map(type -> type.kind() == TypeKind.ENUM ? SqlType.INT8 : type)
                         .toList();
+        seed = env.random().nextLong();
         fragment =
                 new Fragment(
                         keyTypes,
                         sources,
                         List.of(),
-                        new Fragment.Output.Sample(env.random().nextLong()));
+                        new Fragment.Output.Sample(seed, Long.MAX_VALUE));
         sampled = new SampledRows(fragment, SAMPLE_ROWS);
     }
 
@@ -114,7 +116,8 @@ final class TableAnalysis {
         KeyRange range = Keys.ofIndex(table, table.primary());
         ProgramCursor pieces =
                 fragment.keyTypes().stream().allMatch(Pushdown::isPortable)
-                        ? transaction.run(List.of(range), Program.of(FragmentCodec.write(fragment)))
+                        ? transaction.run(
+                                List.of(range), new Program(FragmentCodec.write(fragment), true))
                         : null;
         if (pieces == null) {
             readHere(range, transaction);
@@ -126,8 +129,18 @@ final class TableAnalysis {
                 if (!sampled.add(piece.result())) {
                     readHere(piece.range(), transaction);
                 }
+                pieces.continueWith(FragmentCodec.write(narrowed()));
             }
         }
+    }
+
+    /// Asks only for the rows that can still get into the sample.
+    private Fragment narrowed() {
+        return new Fragment(
+                fragment.keyTypes(),
+                fragment.columns(),
+                List.of(),
+                new Fragment.Output.Sample(seed, sampled.lotEnd()));
     }
 
     /// Rows that the regions do not know, or know no program for.
@@ -143,7 +156,7 @@ final class TableAnalysis {
                 }
                 if (rows % PAGE_ROWS == 0) {
                     sampled.add(run.result());
-                    run = new SampleRun(fragment);
+                    run = new SampleRun(narrowed());
                 }
             }
         }

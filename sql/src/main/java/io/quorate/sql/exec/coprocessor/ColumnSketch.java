@@ -31,10 +31,13 @@ final class ColumnSketch {
                 }
             }
         } else if (Datums.isComparable(type)) {
+            // Equal neighbours are common, and cheaper to compare than to hash.
+            String last = null;
             for (int row = 0; row < rows; row++) {
                 Object value = column.get(row);
-                if (value != null) {
+                if (value != null && (last == null || !last.equals(value))) {
                     update(type, value);
+                    last = value instanceof String text ? text : null;
                 }
             }
         }

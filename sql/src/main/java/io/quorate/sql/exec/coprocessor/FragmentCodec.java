@@ -71,6 +71,7 @@ public final class FragmentCodec {
             case Fragment.Output.Sample sample -> {
                 out.putByte(SAMPLE);
                 out.putLong(sample.seed());
+                out.putLong(sample.lotEnd());
             }
         }
         return out.toSlice();
@@ -136,7 +137,7 @@ public final class FragmentCodec {
                 switch (kind) {
                     case ROWS -> readRows(in);
                     case GROUPS -> readGroups(in);
-                    case SAMPLE -> new Fragment.Output.Sample(in.getLong());
+                    case SAMPLE -> new Fragment.Output.Sample(in.getLong(), in.getLong());
                     default -> throw new CorruptBytes("an output of kind " + kind);
                 };
         in.expectEnd();

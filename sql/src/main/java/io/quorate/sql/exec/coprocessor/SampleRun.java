@@ -24,7 +24,7 @@ public final class SampleRun implements RowPrograms.Run {
     private static final int ROWS_MAX = 30_000;
 
     /// Of the rows that are kept, and of those that are looked at together.
-    private static final long BYTES_MAX = 1L << 20;
+    private static final long BYTES_MAX = 2L << 20;
 
     private final RowColumns columns;
     private final List<ColumnSketch> sketches = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class SampleRun implements RowPrograms.Run {
     private long keptBytes;
 
     /// Rows with this lot or a larger one are not kept.
-    private long lotEnd = Long.MAX_VALUE;
+    private long lotEnd;
 
     private final long seed;
     private SplittableRandom chance = new SplittableRandom(0);
@@ -59,7 +59,9 @@ public final class SampleRun implements RowPrograms.Run {
         for (Column column : columns.columns()) {
             sketches.add(new ColumnSketch(column));
         }
-        seed = fragment.output() instanceof Fragment.Output.Sample output ? output.seed() : 0;
+        Fragment.Output.Sample output = (Fragment.Output.Sample) fragment.output();
+        seed = output.seed();
+        lotEnd = output.lotEnd();
     }
 
     /// The first one makes that pages draw different lots.

@@ -75,6 +75,11 @@ public final class SampledRows {
         }
     }
 
+    /// Later pages need not keep rows with this lot or a larger one.
+    public long lotEnd() {
+        return lotEnd;
+    }
+
     /// How many rows there were.
     public long rowsRead() {
         return rowsRead;

@@ -16,7 +16,7 @@ import org.postgresql.util.PSQLException;
 /// transaction is, and nobody may notice.
 @ExtendWith(ClusterExtension.class)
 class NewTableCopyTest {
-    /// More than are committed at a time.
+    /// Enough for the sort to pack them.
     private static final int ROWS = 10_000;
 
     private final TestCluster cluster;
@@ -130,6 +130,27 @@ class NewTableCopyTest {
             assertThat(refused.getServerErrorMessage().getDetail())
                     .isEqualTo("Key (id)=(7) already exists.");
             Rows.execute(connection, "ROLLBACK");
+        }
+    }
+
+    @Test
+    void rowsOutOfOrderAreSortedOnDiskAndADuplicateNamesItsLine() throws SQLException, IOException {
+        String unsorted = rows(ROWS, 2 * ROWS) + rows(0, ROWS);
+        try (Connection connection = cluster.connect()) {
+            String create = "CREATE TABLE new_6 (id int PRIMARY KEY, v text UNIQUE)";
+            Rows.execute(connection, "SET work_mem = '64kB'", "BEGIN", create);
+            PSQLException refused =
+                    catchThrowableOfType(
+                            PSQLException.class,
+                            () -> copy(connection, "new_6", unsorted + "-1\tv7\n-2\tother\n"));
+            assertThat(refused.getServerErrorMessage().getDetail())
+                    .isEqualTo("Key (v)=(v7) already exists.");
+            assertThat(refused.getServerErrorMessage().getWhere())
+                    .isEqualTo("COPY new_6, line " + (2 * ROWS + 1));
+            Rows.execute(connection, "ROLLBACK", "BEGIN", create);
+            copy(connection, "new_6", unsorted);
+            Rows.execute(connection, "COMMIT", "ADMIN CHECK TABLE new_6");
+            assertThat(summary(connection, "new_6")).isEqualTo(summaryOf(0, 2 * ROWS));
         }
     }
 

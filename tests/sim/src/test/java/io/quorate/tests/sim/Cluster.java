@@ -145,6 +145,10 @@ public final class Cluster {
         this(world, Switches.NONE, clients);
     }
 
+    public Cluster(SimWorld world, SplitConfig split, Consumer<Node> clients) {
+        this(world, Switches.NONE, split, clients);
+    }
+
     /// Starts the nodes. `clients` is called in each life of each, once the node is open, and starts
     /// what uses it there.
     Cluster(SimWorld world, Switches switches, Consumer<Node> clients) {
@@ -208,12 +212,12 @@ public final class Cluster {
     }
 
     /// For the nodes that open from now on.
-    void sendSnapshotsBy(SnapshotConfig config) {
+    public void sendSnapshotsBy(SnapshotConfig config) {
         snapshots = config;
     }
 
     /// A counter, added up over all lives of all nodes.
-    long everCounted(String name) {
+    public long everCounted(String name) {
         return lives.stream()
                 .mapToLong(env -> env.metrics().snapshot().getOrDefault(name, 0L))
                 .sum();

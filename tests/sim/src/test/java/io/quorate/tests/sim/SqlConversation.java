@@ -1,6 +1,8 @@
 package io.quorate.tests.sim;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
 import java.util.ArrayList;
@@ -18,15 +20,23 @@ public final class SqlConversation implements AutoCloseable {
     /// Carries out one statement and returns its rows; after an error the session is at its sync
     /// point, perhaps in a failed transaction.
     public List<@Nullable Object[]> execute(String sql) {
-        return session.attend(() -> carryOut(sql));
+        return session.attend(() -> carryOut(sql, ""));
     }
 
-    private List<@Nullable Object[]> carryOut(String sql) {
+    /// Carries out COPY FROM STDIN.
+    public void copyIn(String sql, String data) {
+        session.attend(() -> carryOut(sql, data));
+    }
+
+    private List<@Nullable Object[]> carryOut(String sql, String copyData) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         try (Portal portal =
                 session.bind(session.prepare(sql, new int[0]), List.of(), new boolean[0])) {
             session.expectSync();
-            portal.execute(0, rows::add);
+            if (portal.execute(0, rows::add) instanceof Portal.Outcome.CopyIn(CopyInSink sink)) {
+                sink.data(ByteSlice.utf8(copyData));
+                sink.finish();
+            }
         } catch (QuorateException error) {
             session.fail();
             session.sync();

@@ -6,6 +6,8 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
+import io.quorate.raftstore.api.SnapshotConfig;
+import io.quorate.region.SplitConfig;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
@@ -24,6 +26,7 @@ final class Gateways {
     private static final long LEASE_EXPIRED_NANOS = 7_000_000_000L;
 
     private final SimWorld world;
+    private final Cluster cluster;
     private final Engines engines = new Engines();
     private final Map<NodeId, Life> lives = new TreeMap<>();
 
@@ -36,9 +39,18 @@ final class Gateways {
     }
 
     Gateways(SimWorld world) {
+        this(world, SplitConfig.STANDARD, SnapshotConfig.STANDARD);
+    }
+
+    Gateways(SimWorld world, SplitConfig split, SnapshotConfig snapshots) {
         this.world = world;
-        Cluster cluster = new Cluster(world, this::started);
+        cluster = new Cluster(world, split, this::started);
+        cluster.sendSnapshotsBy(snapshots);
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+    }
+
+    long everCounted(String metric) {
+        return cluster.everCounted(metric);
     }
 
     private void started(Cluster.Node node) {

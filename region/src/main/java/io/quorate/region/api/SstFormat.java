@@ -1,0 +1,30 @@
+package io.quorate.region.api;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.StorageEngine.Family;
+
+/// An engine's sorted files, as bytes that travel through the Raft log: the leader builds a file once, and each replica
+/// adds it to its engine without looking at the keys.
+public interface SstFormat {
+    /// Fewer bytes of keys and values are better written as a batch.
+    long bytesMin();
+
+    /// Close it.
+    Writer newWriter(Family family);
+
+    /// Makes the file's keys visible to later snapshots. Unlike a batch they are durable at once, so a crash may keep them
+    /// and lose earlier writes.
+    void ingest(Family family, ByteSlice file);
+
+    /// Builds one file. For one thread.
+    interface Writer extends AutoCloseable {
+        /// Keys ascend strictly.
+        void put(ByteSlice key, ByteSlice value);
+
+        /// The file, after one key at least.
+        ByteSlice finish();
+
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorate.region.engine;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.SstFormat;
+import io.quorate.region.api.StorageEngine.Family;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+import org.rocksdb.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// RocksDB's SST files. It reads and writes only real files, so the bytes pass through the `ingest` directory.
+///
+/// @param unfiltered for WRITE, which readers seek in: a Bloom filter of exact versions does not pay for building it
+record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Supplier<Path> newFile)
+        implements SstFormat {
+    private static final Logger log = LoggerFactory.getLogger(RocksSsts.class);
+
+    /// Ingesting costs three syncs, about as much as writing this to a memtable.
+    private static final long BYTES_MIN = 512 << 10;
+
+    private static final int BUFFER_BYTES = 512;
+
+    @Override
+    public long bytesMin() {
+        return BYTES_MIN;
+    }
+
+    @Override
+    public Writer newWriter(Family family) {
+        return new FileWriter(family == Family.WRITE ? unfiltered : options);
+    }
+
+    @Override
+    public void ingest(Family family, ByteSlice file) {
+        Path path = newFile.get();
+        engine.enter();
+        try {
+            RocksEngine.retryWhileDiskFull(() -> write(path, file));
+            engine.ingest(family, List.of(path.toString()));
+        } catch (RocksDBException e) {
+            throw engine.failed("load", e);
+        } finally {
+            engine.leave();
+        }
+    }
+
+    /// RocksDB syncs the file when it takes it.
+    private static void write(Path path, ByteSlice file) throws RocksDBException {
+        try {
+            Files.write(path, file.asReadOnlyArray());
+        } catch (IOException e) {
+            throw asRocksError(path, e, path.getParent().toFile().getUsableSpace() < file.length());
+        }
+    }
+
+    private static RocksDBException asRocksError(Path path, IOException cause, boolean isFull) {
+        String message = path + ": " + cause.getMessage();
+        Status.SubCode kind = isFull ? Status.SubCode.NoSpace : Status.SubCode.None;
+        return new RocksDBException(message, new Status(Status.Code.IOError, kind, message));
+    }
+
+    private final class FileWriter implements Writer {
+        private final Path path = newFile.get();
+        private final EnvOptions envOptions;
+        private final SstFileWriter file;
+
+        /// JNI copies an array to memory that it allocates for each call; short keys and values go through these.
+        private final ByteBuffer keyBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+
+        private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+
+        FileWriter(Options ofFile) {
+            engine.enter();
+            envOptions = new EnvOptions();
+            file = new SstFileWriter(envOptions, ofFile);
+            try {
+                file.open(path.toString());
+            } catch (RocksDBException e) {
+                close();
+                throw engine.failed("load", e);
+            }
+        }
+
+        @Override
+        public void put(ByteSlice key, ByteSlice value) {
+            try {
+                if (key.length() > BUFFER_BYTES || value.length() > BUFFER_BYTES) {
+                    file.put(key.asReadOnlyArray(), value.asReadOnlyArray());
+                } else {
+                    file.put(
+                            keyBuffer.clear().put(key.asReadOnlyArray()).flip(),
+                            valueBuffer.clear().put(value.asReadOnlyArray()).flip());
+                }
+            } catch (RocksDBException e) {
+                throw engine.failed("load", e);
+            }
+        }
+
+        @Override
+        public ByteSlice finish() {
+            try {
+                file.finish();
+                return ByteSlice.wrap(Files.readAllBytes(path));
+            } catch (RocksDBException e) {
+                throw engine.failed("load", e);
+            } catch (IOException e) {
+                throw engine.failed("load", asRocksError(path, e, false));
+            }
+        }
+
+        @Override
+        public void close() {
+            file.close();
+            envOptions.close();
+            try {
+                Files.deleteIfExists(path);
+            } catch (IOException e) {
+                log.warn("a file stays until the next start file={} why={}", path, e.toString());
+            }
+            engine.leave();
+        }
+    }
+}

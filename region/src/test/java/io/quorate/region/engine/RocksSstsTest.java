@@ -1,0 +1,73 @@
+package io.quorate.region.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.SstFormat;
+import io.quorate.region.api.StorageEngine.Family;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RocksSstsTest {
+    private static final int KEYS = 1_000;
+
+    @TempDir private Path directory;
+
+    @Test
+    void aFileOfOneEngineIsDurableInAnotherAndMayBeIngestedTwice() {
+        ByteSlice file;
+        try (RocksEngine leader = open("leader")) {
+            file = file(leader, 0, KEYS);
+            assertThat(leader.get(Family.WRITE, key(0))).isNull();
+        }
+        try (RocksEngine follower = open("follower");
+                EngineSnapshot before = follower.snapshot()) {
+            follower.sstFormat().ingest(Family.WRITE, file);
+            assertThat(before.get(Family.WRITE, key(0))).isNull();
+            assertThat(follower.persisted(Family.WRITE, key(0))).isEqualTo(value(0));
+        }
+        try (RocksEngine follower = open("follower")) {
+            follower.sstFormat().ingest(Family.WRITE, file);
+            assertHolds(follower, KEYS);
+            assertThat(directory.resolve("follower/ingest")).isEmptyDirectory();
+            assertThat(directory.resolve("leader/ingest")).isEmptyDirectory();
+        }
+    }
+
+    private RocksEngine open(String name) {
+        return RocksEngine.open(directory.resolve(name), 64 << 20);
+    }
+
+    private static ByteSlice file(RocksEngine engine, int from, int to) {
+        try (SstFormat.Writer writer = engine.sstFormat().newWriter(Family.WRITE)) {
+            for (int i = from; i < to; i++) {
+                writer.put(key(i), value(i));
+            }
+            return writer.finish();
+        }
+    }
+
+    private static void assertHolds(RocksEngine engine, int keys) {
+        try (EngineSnapshot snapshot = engine.snapshot();
+                EngineSnapshot.Cursor cursor =
+                        snapshot.cursor(Family.WRITE, ByteSlice.EMPTY, null)) {
+            int seen = 0;
+            for (cursor.seekToFirst(); cursor.valid(); cursor.next(), seen++) {
+                assertThat(cursor.key()).isEqualTo(key(seen));
+                assertThat(cursor.value()).isEqualTo(value(seen));
+            }
+            assertThat(seen).isEqualTo(keys);
+        }
+    }
+
+    private static ByteSlice key(int number) {
+        return ByteSlice.utf8("%06d".formatted(number));
+    }
+
+    /// Of every length up to twice that of the writer's buffers.
+    private static ByteSlice value(int number) {
+        return ByteSlice.utf8("v".repeat(number % KEYS + 1));
+    }
+}

@@ -1,0 +1,29 @@
+package io.quorate.sql.exec.dml;
+
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.plan.PlanNode;
+import org.jspecify.annotations.Nullable;
+
+/// An INSERT whose rows go to a bulk load instead of the transaction. Its table has no foreign keys and no deferrable
+/// constraints.
+public final class LoadingInsert {
+    private LoadingInsert() {}
+
+    /// @param line see [TableLoad#add]
+    public static void run(PlanNode.Insert node, Frame frame, TableLoad load, long line) {
+        RowWriter writer = new RowWriter(node.table(), frame);
+        Operator input = frame.operator(node.input());
+        input.open();
+        try {
+            for (@Nullable Object[] given = input.next(); given != null; given = input.next()) {
+                @Nullable Object[] row = writer.own(given);
+                writer.check(row);
+                load.add(load.newKey(row), row, line);
+            }
+        } finally {
+            input.close();
+        }
+    }
+}
