@@ -21,9 +21,12 @@ public record RegionFaults(boolean skipLockCheck, Set<Rule> disabled) {
         READ_WAITS_FOR_PREWRITE,
         /// A new leader takes no one-phase commit or async prewrite before it has raised the newest read.
         COMPUTED_COMMIT_WAITS_FOR_NEWEST_READ,
+        SPLIT_COPIES_NEWEST_READ,
+        MERGE_RAISES_NEWEST_READ,
         FROZEN_REGION_REFUSES_READS,
         /// Before it reads, or takes a timestamp for closed, a follower has applied what its leader had.
-        FOLLOWER_WAITS_FOR_READ_INDEX
+        FOLLOWER_WAITS_FOR_READ_INDEX,
+        VALIDATION_ON_LEADER
     }
 
     public RegionFaults(boolean skipLockCheck) {

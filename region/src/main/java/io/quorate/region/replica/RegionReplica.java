@@ -307,7 +307,11 @@ public final class RegionReplica {
                     run(open, request, new IngestCommand(ingest), deadline);
             case RegionRequest.Load rows -> open.writes.load(rows, deadline);
             case RegionRequest.ScanLocks scan -> open.reads.scanLocks(scan, deadline);
-            case RegionRequest.Validate validate -> open.reads.validate(validate, deadline);
+            case RegionRequest.Validate validate ->
+                    (context.faults().keeps(RegionFaults.Rule.VALIDATION_ON_LEADER)
+                                    ? open.reads
+                                    : open.reads.onFollower())
+                            .validate(validate, deadline);
             case RegionRequest.Prewrite prewrite -> prewrite(open, prewrite, deadline);
             case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, timeoutNanos);
             case RegionRequest.PessimisticRollback rollback ->
@@ -522,13 +526,18 @@ public final class RegionReplica {
             if (open != null) {
                 waiters.rerouteAll(open.routing.epochNotMatch());
             }
-            context.births().born(newRegions, guard.newestRead(), closed.get(), isLeading());
+            Timestamp newestRead =
+                    context.faults()
+                            .raised(guard.newestRead(), RegionFaults.Rule.SPLIT_COPIES_NEWEST_READ);
+            context.births().born(newRegions, newestRead, closed.get(), isLeading());
         }
 
         /// Whatever a split left of locks in memory would hide the neighbour's stored ones.
         @Override
         public void widening(Timestamp newestRead) {
-            guard.read(newestRead);
+            guard.read(
+                    context.faults()
+                            .raised(newestRead, RegionFaults.Rule.MERGE_RAISES_NEWEST_READ));
             Leadership.Reign reign = leadership.current();
             if (reign != null) {
                 reign.held().keepOnly(machine.descriptor().range());

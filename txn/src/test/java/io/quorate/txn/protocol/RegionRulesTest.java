@@ -12,8 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionFaults.Rule;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest.Validate;
 import io.quorate.region.testing.RegionCluster;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.LinkQuality;
@@ -101,6 +104,16 @@ class RegionRulesTest {
                 CLOSING);
     }
 
+    /// The timestamp that the new region's first leader draws would be enough as well.
+    @Test
+    void aSplitPassesTheNewestReadOn() {
+        assertNeeded(
+                Rule.SPLIT_COPIES_NEWEST_READ,
+                world -> rereadDiffers(world, world.observer, () -> world.split("m0")),
+                CLOSING,
+                Rule.NEW_LEADER_RAISES_NEWEST_READ);
+    }
+
     @Test
     void aNewRegionThatIsLedOnAnotherStoreRaisesTheNewestRead() {
         assertNeeded(
@@ -114,6 +127,14 @@ class RegionRulesTest {
                                     world.split("m0");
                                     world.stores.losePower(leader);
                                 }),
+                CLOSING);
+    }
+
+    @Test
+    void aMergeRaisesTheNewestRead() {
+        assertNeeded(
+                Rule.MERGE_RAISES_NEWEST_READ,
+                world -> rereadDiffers(world, world.observer, () -> world.merge("m")),
                 CLOSING);
     }
 
@@ -189,6 +210,28 @@ class RegionRulesTest {
                     Session reader = world.followerOf("m0").beginStale();
                     return reader.get("m0").equals("0")
                             && reader.transaction().readTimestamp().isAfter(commit);
+                });
+    }
+
+    /// The validation reaches a follower first, as after a change of leader.
+    @Test
+    void onlyTheLeaderValidates() {
+        assertNeeded(
+                Rule.VALIDATION_ON_LEADER,
+                world -> {
+                    NodeId lagging = world.followerNodeOf("m0");
+                    world.stopApplying(lagging);
+                    Gateway gateway = world.gateway();
+                    gateway.tap =
+                            (request, onward) ->
+                                    request instanceof Validate
+                                                    && world.handleAt(lagging, "m0", request)
+                                                            instanceof RegionReply.Answer answer
+                                            ? new SendResult.Answered(answer)
+                                            : onward.apply(request);
+                    Session reader = gateway.begin(SERIALIZABLE, readAndWrite("m0", "a0"));
+                    return world.observer.begin(SERIALIZABLE, readAndWrite("a0", "m0")).commits()
+                            && reader.commits();
                 });
     }
 
