@@ -1,0 +1,118 @@
+package io.quorate.tests.sim.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Statements that address one row by its key, and do without a snapshot.
+class PointQueryTest {
+    private static final String TIMESTAMPS = "quorate_tso_timestamps_total";
+    private static final String READ = "SELECT v FROM t WHERE id = 1";
+
+    private final Scenario cluster = new Scenario();
+    private int oracle;
+    private Scenario.Connection writer;
+    private Scenario.Connection reader;
+
+    @BeforeEach
+    void createTable() {
+        cluster.connect(1)
+                .run(
+                        "CREATE TABLE t (id int PRIMARY KEY, v int); CREATE INDEX ON t (v); INSERT INTO t VALUES (1, 0), (9, 0)");
+        oracle =
+                IntStream.rangeClosed(1, 3)
+                        .filter(node -> cluster.metric(node, TIMESTAMPS) > 0)
+                        .findFirst()
+                        .orElseThrow();
+        cluster.moveLeaderTo(node(1));
+        writer = cluster.connect(oracle);
+        reader = cluster.connect(node(2));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /// The node so many after the oracle's leader.
+    private int node(int distance) {
+        return (oracle - 1 + distance) % 3 + 1;
+    }
+
+    private long timestampsOf(int times, String script) {
+        long before = cluster.metric(oracle, TIMESTAMPS);
+        for (int i = 0; i < times; i++) {
+            reader.run(script);
+        }
+        return cluster.metric(oracle, TIMESTAMPS) - before;
+    }
+
+    @Test
+    void onlyReadCommittedDoesWithoutTheOracle() {
+        assertThat(timestampsOf(100, READ)).isLessThan(30);
+        assertThat(timestampsOf(100, "BEGIN; " + READ + "; " + READ + "; COMMIT")).isLessThan(60);
+        // One timestamp to start and one to commit, however many rows and index entries change.
+        String update = "UPDATE t SET v = v + 1 WHERE id = ";
+        assertThat(timestampsOf(50, "BEGIN; " + update + "1; " + update + "9; COMMIT"))
+                .isBetween(100L, 130L);
+        assertThat(writer.query("SELECT id FROM t WHERE v = 50 ORDER BY id")).isEqualTo("1 9");
+
+        reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ; " + READ);
+        writer.run("UPDATE t SET v = -1");
+        assertThat(reader.query(READ)).isEqualTo("50");
+    }
+
+    @Test
+    void itSeesEveryAcknowledgedCommitAndItsOwnWrites() {
+        writer.run("ALTER TABLE t SPLIT AT (5)");
+        reader.run("BEGIN");
+        for (int v = 1; v <= 30; v++) {
+            // Two regions: the locks outlast the acknowledgement.
+            writer.run("UPDATE t SET v = " + v);
+            assertThat(reader.query(READ)).isEqualTo(String.valueOf(v));
+        }
+        writer.run("BEGIN; UPDATE t SET v = -1 WHERE id = 1");
+        assertThat(reader.query(READ)).isEqualTo("30");
+        writer.run("ROLLBACK; DELETE FROM t WHERE id = 1");
+        assertThat(reader.query(READ)).isEmpty();
+        assertThat(reader.query("INSERT INTO t VALUES (1, 7); " + READ)).isEqualTo("7");
+        assertThat(reader.query("DELETE FROM t WHERE id = 1; " + READ)).isEmpty();
+        assertThat(reader.query("COMMIT; SELECT * FROM t")).isEqualTo("9|30");
+    }
+
+    @Test
+    void anIndexThatWasBuiltMeanwhileCausesNoConflict() {
+        writer.run("CREATE TABLE u (id int PRIMARY KEY, v int); INSERT INTO u VALUES (1, 0)");
+        reader.run("BEGIN; UPDATE t SET v = 1 WHERE id = 1");
+        writer.run("CREATE INDEX ON u (v)");
+        reader.run("UPDATE u SET v = 1 WHERE id = 1; COMMIT");
+        writer.run("ADMIN CHECK TABLE u");
+        assertThat(writer.query("SELECT id FROM u WHERE v = 1")).isEqualTo("1");
+    }
+
+    /// The reader's node still reaches the row, and by its own clock its schema lease has seconds left.
+    @Test
+    void aLeaseThatEndsByAJumpOfTheOraclesTimeIsNotReliedOn() {
+        writer.run("CREATE ROLE guest; GRANT SELECT ON t TO guest");
+        assertThat(reader.query("SET ROLE guest; " + READ)).isEqualTo("0");
+        cluster.world.network().cut(new NodeId(oracle), new NodeId(node(2)));
+        cluster.world.network().cut(new NodeId(node(2)), new NodeId(oracle));
+        cluster.machine(oracle).clock().jumpMillis(60_000);
+        assertThat(
+                        cluster.within(
+                                Duration.ofMillis(700),
+                                writer.start("REVOKE SELECT ON t FROM guest")))
+                .isEmpty();
+
+        Promise<String> answer = reader.start(READ);
+        cluster.world.runFor(Duration.ofSeconds(1));
+        cluster.world.network().heal();
+        assertThat(cluster.promptly(answer)).isEqualTo("ERROR 42501");
+    }
+}
