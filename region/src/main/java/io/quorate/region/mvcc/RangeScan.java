@@ -119,6 +119,11 @@ public final class RangeScan implements AutoCloseable {
         }
     }
 
+    /// For [#look] at the newest versions. Close it.
+    static RangeScan ofNewest(SkippingSnapshot snapshot, KeyRange range) {
+        return new RangeScan(snapshot, range, new ReadView(Timestamp.MAX, List.of()), false);
+    }
+
     @Override
     public void close() {
         writes.close();

@@ -133,6 +133,11 @@ public record WriteRecord(
         return out.toSlice();
     }
 
+    /// Whether an encoded record is a DELETE.
+    static boolean isDeletion(ByteSlice bytes) {
+        return bytes.get(1) == DELETE;
+    }
+
     public static WriteRecord decode(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.getByte();

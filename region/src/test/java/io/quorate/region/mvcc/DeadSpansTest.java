@@ -90,6 +90,26 @@ class DeadSpansTest {
     }
 
     @Test
+    void aScanAfterADeletionSparesTheFirstQueryItsSteps() {
+        Replica replica = new Replica(new MemoryEngine(new MemoryStorage()));
+        replica.write(replica.versions(0, 9_000, Kind.PUT));
+        EngineBatch deletion = replica.versions(0, 500, Kind.DELETE);
+        replica.versions(8_500, 9_000, Kind.DELETE).writes().forEach(deletion::add);
+        replica.write(deletion);
+        assertThat(DeletionScan.isWorthIt(deletion)).isTrue();
+        assertThat(DeletionScan.isWorthIt(replica.versions(0, 1_000, Kind.PUT))).isFalse();
+
+        try (DeadSpans.Reader reader = replica.known.dead().register(new LongAdder());
+                EngineSnapshot snapshot = replica.engine.snapshot()) {
+            DeletionScan.run(reader.over(snapshot), KeyRange.ALL, DeletionScan.deletedBy(deletion));
+        }
+
+        assertThat(replica.first(replica.now(), false)).isEqualTo(key(500));
+        assertThat(replica.first(replica.now(), true)).isEqualTo(key(8_499));
+        assertThat(replica.deadKeys.sum()).isZero();
+    }
+
+    @Test
     void theHeadOfAQueueStaysCheapAlsoForAReaderThatLags() {
         Replica replica = new Replica(new MemoryEngine(new MemoryStorage()));
         int jobs = 3_000;
