@@ -69,6 +69,7 @@ public sealed interface RegionRequest {
     ///
     /// @param protocol with ASYNC the region chooses the locks' minimum commit timestamp in the same way
     /// @param secondaries for the primary's lock of an async commit: all other keys, in order
+    /// @param waitMillis how long it waits for other transactions' locks before it answers with one
     record Prewrite(
             RegionHeader header,
             List<Mutation> mutations,
@@ -79,8 +80,34 @@ public sealed interface RegionRequest {
             boolean onePhase,
             Timestamp maxCommit,
             CommitProtocol protocol,
-            List<ByteSlice> secondaries)
+            List<ByteSlice> secondaries,
+            long waitMillis)
             implements RegionRequest {
+        public Prewrite(
+                RegionHeader header,
+                List<Mutation> mutations,
+                ByteSlice primary,
+                Timestamp start,
+                Timestamp forUpdate,
+                long ttlMillis,
+                boolean onePhase,
+                Timestamp maxCommit,
+                CommitProtocol protocol,
+                List<ByteSlice> secondaries) {
+            this(
+                    header,
+                    mutations,
+                    primary,
+                    start,
+                    forUpdate,
+                    ttlMillis,
+                    onePhase,
+                    maxCommit,
+                    protocol,
+                    secondaries,
+                    0);
+        }
+
         public Prewrite(
                 RegionHeader header,
                 List<Mutation> mutations,

@@ -354,6 +354,7 @@ final class RequestCodec implements Codec<RegionRequest> {
         RegionCodecs.putTime(prewrite.maxCommit(), out);
         LockCodes.putProtocol(prewrite.protocol(), out);
         RegionCodecs.putList(prewrite.secondaries(), out, RegionCodecs::putBytes);
+        out.putVarLong(prewrite.waitMillis());
     }
 
     private static RegionRequest getPrewrite(RegionHeader header, ByteReader in) {
@@ -367,7 +368,8 @@ final class RequestCodec implements Codec<RegionRequest> {
                 in.getBoolean(),
                 RegionCodecs.getTime(in),
                 LockCodes.getProtocol(in),
-                RegionCodecs.getList(in, RegionCodecs::getBytes));
+                RegionCodecs.getList(in, RegionCodecs::getBytes),
+                in.getVarLong());
     }
 
     private static void putMutation(Mutation mutation, ByteWriter out) {

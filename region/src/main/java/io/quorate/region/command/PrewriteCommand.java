@@ -110,10 +110,22 @@ public final class PrewriteCommand implements WriteCommand {
                         ? null
                         : target.locks().blocking(request.start(), mutation.mode());
         if (blocking != null) {
-            // Whoever holds the key now took it after our lock was lost.
-            return mutation.pessimistic() && own == null
-                    ? new KeyError.PessimisticLockNotFound(mutation.key())
-                    : new KeyError.Locked(blocking);
+            if (mutation.pessimistic() && own == null) {
+                // Whoever holds the key now took it after our lock was lost.
+                return new KeyError.PessimisticLockNotFound(mutation.key());
+            }
+            // A conflict that is there already is not worth a wait. Whether the key exists depends
+            // on the holder.
+            KeyError lost =
+                    mutation.mustNotExist()
+                            ? null
+                            : conflict(
+                                    reader,
+                                    mutation.key(),
+                                    false,
+                                    mutation.conflictFloor(),
+                                    mutation.mode());
+            return lost == null ? new KeyError.Locked(blocking) : lost;
         }
         if (own != null && isCovered && !mutation.mustNotExist() && isGuarded(own, mutation)) {
             return null;

@@ -51,10 +51,33 @@ final class Latches {
 
     /// Waits for all the keys; null if that took longer than `timeoutNanos`.
     @Nullable Holding acquire(Env env, List<ByteSlice> keys, long timeoutNanos) {
-        Holding holding = enqueue(keys);
+        return await(env, enqueue(keys), timeoutNanos);
+    }
+
+    /// As [#acquire], for a place that was [reserved][#reserve].
+    @Nullable Holding await(Env env, Holding holding, long timeoutNanos) {
         if (holding.turn.await(env, timeoutNanos) == null) {
             holding.release();
             return null;
+        }
+        return holding;
+    }
+
+    /// A place at the head of one key's queue, to be awaited or released. It waits for no other key, so it closes no
+    /// circle.
+    Holding reserve(ByteSlice key) {
+        Holding holding = new Holding(1);
+        holding.keys.add(key);
+        lock.lock();
+        try {
+            if (holders.putIfAbsent(key, holding) == null) {
+                holding.turn.complete(true);
+            } else {
+                waiting.computeIfAbsent(key, _ -> new ArrayDeque<>()).addFirst(holding);
+                holding.awaited = 1;
+            }
+        } finally {
+            lock.unlock();
         }
         return holding;
     }

@@ -11,10 +11,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Statements that wait for other transactions' locks, per key in the order in which their transactions
 /// began: so none loses its place by asking again. When a lock is removed the first in line is woken,
-/// with those whose modes are compatible: they are the ones that can have the lock.
+/// with those whose modes are compatible: they are the ones that can have the lock. A request for one key is
+/// woken with the next place at that key's latch, ahead of newcomers that queued there while the holder committed.
 final class LockWaiters {
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -24,10 +26,29 @@ final class LockWaiters {
     /// How many queues there are, to spare the applying thread the lock when there are none.
     private volatile int waitedKeys;
 
+    private final Latches latches;
+
+    LockWaiters(Latches latches) {
+        this.latches = latches;
+    }
+
+    /// What a request waits for.
+    record Claim(Timestamp start, RowLock mode, Kind kind) {
+        enum Kind {
+            ONE_KEY,
+            SEVERAL_KEYS,
+            /// It is woken also out of turn: if the holder committed, it has failed.
+            PREWRITE
+        }
+    }
+
     /// How a wait ended.
     sealed interface Wake {
         /// The lock is gone: try again.
-        record Released() implements Wake {}
+        ///
+        /// @param hasTurn whether others were left waiting for this one's sake
+        /// @param latch reserved for the waiter, which has to use or release it
+        record Released(boolean hasTurn, Latches.@Nullable Holding latch) implements Wake {}
 
         /// This replica cannot tell any more when the lock goes.
         record Rerouted(RegionError error) implements Wake {}
@@ -37,23 +58,18 @@ final class LockWaiters {
     ///
     /// @param isBehindSharer whether a shared lock blocks it. It may stay blocked when one lock goes, or hold a lock
     ///     that those before it wait for; so it is woken every time and takes nobody's turn
-    record Waiter(
-            ByteSlice key,
-            Timestamp start,
-            RowLock mode,
-            boolean isBehindSharer,
-            Promise<Wake> wake) {}
+    record Waiter(ByteSlice key, Claim claim, boolean isBehindSharer, Promise<Wake> wake) {}
 
     /// Stands in line. Called under the key's latch, so that no removal is missed.
-    Waiter enlist(LockInfo blocking, Timestamp start, RowLock mode) {
+    Waiter enlist(LockInfo blocking, Claim claim) {
         ByteSlice key = blocking.key();
         boolean isBehindSharer = blocking.mode().isShared() || !blocking.sharers().isEmpty();
-        Waiter waiter = new Waiter(key, start, mode, isBehindSharer, new Promise<>());
+        Waiter waiter = new Waiter(key, claim, isBehindSharer, new Promise<>());
         lock.lock();
         try {
             List<Waiter> queue = queues.computeIfAbsent(key, _ -> new ArrayList<>(2));
             int place = queue.size();
-            while (place > 0 && start.isBefore(queue.get(place - 1).start)) {
+            while (place > 0 && claim.start.isBefore(queue.get(place - 1).claim.start)) {
                 place--;
             }
             queue.add(place, waiter);
@@ -64,7 +80,7 @@ final class LockWaiters {
         return waiter;
     }
 
-    /// Leaves the line, woken or not.
+    /// Leaves the line. A waiter that had been taken out of it has its [Wake.Released] by then.
     void delist(Waiter waiter) {
         lock.lock();
         try {
@@ -93,35 +109,39 @@ final class LockWaiters {
 
     /// A lock of the key was removed or weakened.
     void wakeFirst(ByteSlice key) {
-        List<Waiter> woken = List.of();
+
         lock.lock();
         try {
             List<Waiter> queue = queues.get(key);
             if (queue != null) {
-                woken = takeNext(queue);
+                wakeNext(queue);
                 forgetIfEmpty(key, queue);
             }
         } finally {
             lock.unlock();
         }
-        woken.forEach(waiter -> waiter.wake.complete(new Wake.Released()));
     }
 
-    private static List<Waiter> takeNext(List<Waiter> queue) {
-        List<Waiter> next = new ArrayList<>();
+    private void wakeNext(List<Waiter> queue) {
+        List<Waiter> inTurn = new ArrayList<>();
         RowLock granted = null;
         for (Iterator<Waiter> each = queue.iterator(); each.hasNext(); ) {
             Waiter waiter = each.next();
-            if (!waiter.isBehindSharer) {
-                if (granted != null && granted.conflictsWith(waiter.mode)) {
-                    continue;
-                }
-                granted = granted == null ? waiter.mode : granted.orStronger(waiter.mode);
+            RowLock mode = waiter.claim.mode;
+            if (!waiter.isBehindSharer && (granted == null || !granted.conflictsWith(mode))) {
+                granted = granted == null ? mode : granted.orStronger(mode);
+                inTurn.add(waiter);
+                each.remove();
+            } else if (waiter.isBehindSharer || waiter.claim.kind == Claim.Kind.PREWRITE) {
+                waiter.wake.complete(new Wake.Released(false, null));
+                each.remove();
             }
-            next.add(waiter);
-            each.remove();
         }
-        return next;
+        for (Waiter waiter : inTurn) {
+            boolean isOneKey = waiter.claim.kind == Claim.Kind.ONE_KEY;
+            waiter.wake.complete(
+                    new Wake.Released(true, isOneKey ? latches.reserve(waiter.key) : null));
+        }
     }
 
     /// Ends all waits: leadership was lost, or the borders changed.

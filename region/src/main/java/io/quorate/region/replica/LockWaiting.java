@@ -4,18 +4,29 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionError;
+import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest.PessimisticLock;
+import io.quorate.region.api.RegionRequest.Prewrite;
+import io.quorate.region.api.RowLock;
 import io.quorate.region.command.PessimisticLockCommand;
+import io.quorate.region.command.PrewriteCommand;
+import io.quorate.region.replica.LockWaiters.Claim;
+import io.quorate.region.replica.LockWaiters.Wake;
+import io.quorate.tso.api.Timestamp;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Takes pessimistic locks, waiting where others hold them.
+/// Takes pessimistic locks and prewrites, waiting where others hold the keys.
 ///
-/// A lock that goes wakes the first in line only. If that one does not take the lock after all (the
-/// version that the holder left is a conflict for it, say), its transaction will probably come back
-/// at once with a newer timestamp; so the next in line is woken only after a moment, which the first
-/// can use, and not all of them at once for nothing.
+/// A lock that goes wakes the first in line only. If that one does not take the lock after all, it wakes the next. It
+/// does so only after a moment where the holder's version was a conflict for it, because its statement will probably
+/// come back at once with a newer timestamp.
 final class LockWaiting {
     private static final long GRACE_NANOS = 20_000_000L;
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -42,72 +53,140 @@ final class LockWaiting {
     /// @param tryNanos how long each try may take, waiting for locks aside
     RegionReply lock(PessimisticLock request, long tryNanos) {
         PessimisticLockCommand command = new PessimisticLockCommand(request);
-        if (request.waitMillis() <= 0) {
-            Deadline deadline = Deadline.in(context.env(), tryNanos);
-            return pipeline.run(request.header(), command, deadline);
-        }
-        ByteSlice wokenFor = null;
+        WritePipeline.Work work =
+                new WritePipeline.Work(request.header(), request.keys(), false, _ -> command);
+        Claim.Kind kind = request.keys().size() == 1 ? Claim.Kind.ONE_KEY : Claim.Kind.SEVERAL_KEYS;
+        Claim claim = new Claim(request.start(), request.mode(), kind);
+        RegionReply reply =
+                run(
+                        work,
+                        claim,
+                        request.waitMillis(),
+                        tryNanos,
+                        answer -> isTaken(request, answer),
+                        lock -> RegionReply.Locked.refused(new KeyError.Locked(lock)));
+        return request.waitMillis() > 0
+                        && reply instanceof RegionReply.Locked locked
+                        && locked.error() instanceof KeyError.Locked(LockInfo lock)
+                ? RegionReply.Locked.refused(new KeyError.WaitTimeout(lock))
+                : reply;
+    }
+
+    RegionReply prewrite(Prewrite request, long tryNanos) {
+        WritePipeline.Work work =
+                new WritePipeline.Work(
+                        request.header(),
+                        request.mutations().stream().map(Mutation::key).toList(),
+                        request.computesCommit(),
+                        newestRead ->
+                                new PrewriteCommand(
+                                        request, newestRead, context.faults().skipLockCheck()));
+        return run(
+                work,
+                new Claim(request.start(), RowLock.UPDATE, Claim.Kind.PREWRITE),
+                request.waitMillis(),
+                tryNanos,
+                LockWaiting::isPrewritten,
+                lock ->
+                        new RegionReply.Prewritten(
+                                new KeyError.Locked(lock), Timestamp.ZERO, null));
+    }
+
+    /// A request for the newest version does not lock a key without one.
+    private static boolean isTaken(PessimisticLock request, RegionReply reply) {
+        return reply instanceof RegionReply.Locked locked
+                && locked.error() == null
+                && !(request.newest() && locked.values().stream().anyMatch(Objects::isNull));
+    }
+
+    /// A one-phase commit leaves no lock.
+    private static boolean isPrewritten(RegionReply reply) {
+        return reply instanceof RegionReply.Prewritten done
+                && done.error() == null
+                && done.committedAt() == null;
+    }
+
+    /// Tries until no lock is in the way, or the time is up. The last try does not wait: it names the present holder,
+    /// which the deadlock detector needs.
+    ///
+    /// @param leavesLock whether a reply means that the removal of this request's lock will wake the next in line
+    /// @param blocked the reply of a request that is cancelled while it waits for a lock
+    private RegionReply run(
+            WritePipeline.Work work,
+            Claim claim,
+            long waitMillis,
+            long tryNanos,
+            Predicate<RegionReply> leavesLock,
+            Function<LockInfo, RegionReply> blocked) {
+        Env env = context.env();
+        Deadline patience = Deadline.in(env, waitMillis * NANOS_PER_MILLI);
+        boolean mayWait = waitMillis > 0;
+        Latches.Holding latch = null;
+        ByteSlice turnAt = null;
         try {
             while (true) {
-                Deadline deadline = Deadline.in(context.env(), tryNanos);
-                switch (pipeline.tryOnce(request, command, deadline)) {
-                    case WritePipeline.Try.Replied replied -> {
-                        passOn(wokenFor, replied.reply());
-                        return replied.reply();
+                switch (pipeline.tryOnce(
+                        work, mayWait ? claim : null, latch, Deadline.in(env, tryNanos))) {
+                    case WritePipeline.Try.Replied(RegionReply reply) -> {
+                        if (turnAt != null && leavesLock.test(reply)) {
+                            turnAt = null;
+                        } else if (turnAt != null && mayComeBack(reply)) {
+                            wakeNextSoon(turnAt);
+                            turnAt = null;
+                        }
+                        return reply;
                     }
-                    case WritePipeline.Try.MustWait mustWait -> {
-                        ByteSlice key = mustWait.waiter().key();
-                        if (wokenFor != null && !wokenFor.equals(key)) {
-                            wakeNextSoon(wokenFor);
+                    case WritePipeline.Try.MustWait(
+                                    KeyError.Locked locked,
+                                    LockWaiters.Waiter waiter) -> {
+                        if (turnAt != null && !turnAt.equals(waiter.key())) {
+                            waiters.wakeFirst(turnAt);
                         }
-                        RegionReply ended = await(mustWait, request);
-                        if (ended != null) {
-                            return ended;
+                        turnAt = null;
+                        latch = null;
+                        switch (await(waiter, work.header(), patience)) {
+                            case null -> {
+                                if (Cancellation.isWanted()) {
+                                    return blocked.apply(locked.lock());
+                                }
+                                mayWait = false;
+                            }
+                            case Wake.Released released -> {
+                                turnAt = released.hasTurn() ? waiter.key() : null;
+                                latch = released.latch();
+                            }
+                            case Wake.Rerouted(RegionError error) -> {
+                                return error;
+                            }
                         }
-                        wokenFor = key;
                     }
                 }
             }
         } finally {
-            // Who is cancelled just when his turn came must not keep it from the next.
-            if (wokenFor != null && Cancellation.isWanted()) {
-                wakeNextSoon(wokenFor);
+            if (turnAt != null) {
+                waiters.wakeFirst(turnAt);
             }
         }
     }
 
-    /// Null once the lock is gone.
-    private @Nullable RegionReply await(WritePipeline.Try.MustWait wait, PessimisticLock request) {
+    /// Null if the time is up, or the request is cancelled.
+    private @Nullable Wake await(
+            LockWaiters.Waiter waiter, RegionHeader header, Deadline patience) {
         context.metrics().lockWaits().increment();
-        LockWaiters.Waiter waiter = wait.waiter();
         // What ended before we stood in line nobody else will tell us.
         RegionError stale =
-                leadership.current() == null
-                        ? routing.notLeading()
-                        : routing.staleEpoch(request.header());
-        if (stale != null) {
-            waiters.delist(waiter);
-            return stale;
-        }
-        Env env = context.env();
-        LockWaiters.Wake wake = waiter.wake().await(env, request.waitMillis() * NANOS_PER_MILLI);
+                leadership.current() == null ? routing.notLeading() : routing.staleEpoch(header);
+        Wake wake = stale == null ? waiter.wake().await(context.env(), patience.leftNanos()) : null;
         if (wake == null) {
             waiters.delist(waiter);
             wake = waiter.wake().peek();
         }
-        return switch (wake) {
-            case null -> RegionReply.Locked.refused(new KeyError.WaitTimeout(wait.locked().lock()));
-            case LockWaiters.Wake.Released _ -> null;
-            case LockWaiters.Wake.Rerouted rerouted -> rerouted.error();
-        };
+        return wake == null && stale != null ? new Wake.Rerouted(stale) : wake;
     }
 
-    private void passOn(@Nullable ByteSlice wokenFor, RegionReply reply) {
-        boolean taken = reply instanceof RegionReply.Locked locked && locked.error() == null;
-        boolean rerouted = reply instanceof RegionError;
-        if (wokenFor != null && !taken && !rerouted) {
-            wakeNextSoon(wokenFor);
-        }
+    private static boolean mayComeBack(RegionReply reply) {
+        return reply instanceof RegionReply.Locked locked
+                && locked.error() instanceof KeyError.WriteConflict;
     }
 
     private void wakeNextSoon(ByteSlice key) {

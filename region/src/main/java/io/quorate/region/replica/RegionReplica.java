@@ -15,7 +15,6 @@ import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.region.api.KeyRange;
-import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionError;
@@ -29,7 +28,6 @@ import io.quorate.region.command.CheckTxnStatusCommand;
 import io.quorate.region.command.CommitCommand;
 import io.quorate.region.command.IngestCommand;
 import io.quorate.region.command.PessimisticRollbackCommand;
-import io.quorate.region.command.PrewriteCommand;
 import io.quorate.region.command.ResolveLockCommand;
 import io.quorate.region.command.RollbackCommand;
 import io.quorate.region.command.TxnHeartbeatCommand;
@@ -62,7 +60,8 @@ public final class RegionReplica {
     private final RegionMachine machine;
     private final Sweeper sweeper;
     private final Leadership leadership = new Leadership();
-    private final LockWaiters waiters = new LockWaiters();
+    private final Latches latches = new Latches();
+    private final LockWaiters waiters = new LockWaiters(latches);
     private final ReadGuard guard;
     private final ClosedTimestamp closed;
     private final RegionLoad load;
@@ -100,7 +99,8 @@ public final class RegionReplica {
     public void open(RaftGroup group) {
         Routing routing = new Routing(context.env().node(), group, machine);
         WritePipeline writes =
-                new WritePipeline(context, group, machine, routing, leadership, guard, waiters);
+                new WritePipeline(
+                        context, group, machine, routing, leadership, guard, latches, waiters);
         opened =
                 new Opened(
                         group,
@@ -312,7 +312,7 @@ public final class RegionReplica {
                                     ? open.reads
                                     : open.reads.onFollower())
                             .validate(validate, deadline);
-            case RegionRequest.Prewrite prewrite -> prewrite(open, prewrite, deadline);
+            case RegionRequest.Prewrite prewrite -> open.locks.prewrite(prewrite, timeoutNanos);
             case RegionRequest.PessimisticLock lock -> open.locks.lock(lock, timeoutNanos);
             case RegionRequest.PessimisticRollback rollback ->
                     run(open, request, new PessimisticRollbackCommand(rollback), deadline);
@@ -346,17 +346,6 @@ public final class RegionReplica {
     private static RegionReply run(
             Opened open, RegionRequest request, WriteCommand command, Deadline deadline) {
         return open.writes.run(request.header(), command, deadline);
-    }
-
-    private RegionReply prewrite(Opened open, RegionRequest.Prewrite prewrite, Deadline deadline) {
-        Function<Timestamp, WriteCommand> command =
-                newestRead ->
-                        new PrewriteCommand(prewrite, newestRead, context.faults().skipLockCheck());
-        if (!prewrite.computesCommit()) {
-            return run(open, prewrite, command.apply(Timestamp.ZERO), deadline);
-        }
-        List<ByteSlice> keys = prewrite.mutations().stream().map(Mutation::key).toList();
-        return open.writes.runComputingCommit(prewrite.header(), keys, command, deadline);
     }
 
     private RegionReply split(

@@ -65,7 +65,8 @@ final class WritePipeline {
     private final Leadership leadership;
     private final ReadGuard guard;
     private final LockWaiters waiters;
-    private final Latches latches = new Latches();
+    private final Latches latches;
+    private final DeletionScans deletions;
 
     WritePipeline(
             ReplicaContext context,
@@ -74,7 +75,10 @@ final class WritePipeline {
             Routing routing,
             Leadership leadership,
             ReadGuard guard,
+            Latches latches,
             LockWaiters waiters) {
+        this.latches = latches;
+        deletions = new DeletionScans(context, machine);
         this.context = context;
         this.group = group;
         this.machine = machine;
@@ -92,35 +96,48 @@ final class WritePipeline {
         record MustWait(KeyError.Locked locked, LockWaiters.Waiter waiter) implements Try {}
     }
 
-    RegionReply run(RegionHeader header, WriteCommand command, Deadline deadline) {
-        Attempt attempt = new Attempt(header, command.keys(), deadline, false, null);
-        return replyOf(attempt.run(_ -> command));
-    }
-
-    /// Runs a one-phase commit or an async prewrite: its command needs the newest read timestamp, taken after readers
-    /// can see that its keys are about to change.
-    RegionReply runComputingCommit(
+    /// A command with what is known before it is made.
+    ///
+    /// @param computesCommit whether it is a one-phase commit or an async prewrite
+    /// @param command given the newest read timestamp if it computes a commit, taken after readers can see that its keys are
+    ///     about to change
+    record Work(
             RegionHeader header,
             List<ByteSlice> keys,
-            Function<Timestamp, WriteCommand> command,
-            Deadline deadline) {
-        return replyOf(new Attempt(header, keys, deadline, true, null).run(command));
+            boolean computesCommit,
+            Function<Timestamp, WriteCommand> command) {}
+
+    RegionReply run(RegionHeader header, WriteCommand command, Deadline deadline) {
+        return replyOf(
+                tryOnce(
+                        new Work(header, command.keys(), false, _ -> command),
+                        null,
+                        null,
+                        deadline));
     }
 
-    /// As [#runComputingCommit], for a page of a bulk load.
+    /// Runs a command once.
+    ///
+    /// @param claim with which it stands in line, under the latches, if a lock is in its way; null if it must not wait
+    /// @param latch reserved for its only key; null if it queues for its latches
+    Try tryOnce(
+            Work work,
+            LockWaiters.@Nullable Claim claim,
+            Latches.@Nullable Holding latch,
+            Deadline deadline) {
+        return new Attempt(work.header(), work.keys(), deadline, work.computesCommit(), claim)
+                .run(work.command(), latch);
+    }
+
+    /// Runs a page of a bulk load, which computes its commit timestamp.
     RegionReply load(RegionRequest.Load request, Deadline deadline) {
         List<ByteSlice> keys = LoadCommand.keysOf(request);
         SstFormat format = context.engine().sstFormat();
         Attempt attempt = new Attempt(request.header(), keys, deadline, true, null);
         attempt.loaded = request.page().range();
         return replyOf(
-                attempt.run(newestRead -> new LoadCommand(request, keys, newestRead, format)));
-    }
-
-    /// Runs the command of a lock request once, standing in line under the latches if a lock is in its way.
-    Try tryOnce(RegionRequest.PessimisticLock request, WriteCommand command, Deadline deadline) {
-        return new Attempt(request.header(), command.keys(), deadline, false, request)
-                .run(_ -> command);
+                attempt.run(
+                        newestRead -> new LoadCommand(request, keys, newestRead, format), null));
     }
 
     /// Has the log keep the locks that only this leader has, and those that come in the next moments:
@@ -181,8 +198,8 @@ final class WritePipeline {
         private final Deadline deadline;
         private final boolean computesCommit;
 
-        /// The request that may wait for locks; null if it must not.
-        private final RegionRequest.@Nullable PessimisticLock waiter;
+        /// Null if it must not wait for locks.
+        private final LockWaiters.@Nullable Claim waiter;
 
         private ReadGuard.@Nullable Publication publication;
 
@@ -194,7 +211,7 @@ final class WritePipeline {
                 List<ByteSlice> keys,
                 Deadline deadline,
                 boolean computesCommit,
-                RegionRequest.@Nullable PessimisticLock waiter) {
+                LockWaiters.@Nullable Claim waiter) {
             this.header = header;
             this.keys = keys;
             this.deadline = deadline;
@@ -202,14 +219,20 @@ final class WritePipeline {
             this.waiter = waiter;
         }
 
-        Try run(Function<Timestamp, WriteCommand> command) {
+        Try run(Function<Timestamp, WriteCommand> command, Latches.@Nullable Holding reserved) {
             context.metrics().commands().increment();
             RegionError refusal = refusal();
             if (refusal != null) {
+                if (reserved != null) {
+                    reserved.release();
+                }
                 return new Try.Replied(refusal);
             }
             Env env = context.env();
-            Latches.Holding latch = latches.acquire(env, keys, deadline.leftNanos());
+            Latches.Holding latch =
+                    reserved == null
+                            ? latches.acquire(env, keys, deadline.leftNanos())
+                            : latches.await(env, reserved, deadline.leftNanos());
             if (latch == null) {
                 return new Try.Replied(
                         new RegionError.ServerBusy("other requests work on the keys"));
@@ -233,6 +256,7 @@ final class WritePipeline {
                                         instanceof
                                         ProposeResult.Applied(_, _, ApplyResult.Written _)) {
                                     change(proposed.reign().held(), proposed.judged());
+                                    deletions.applied(proposed.judged().outcome().writes());
                                 }
                                 finish(latch);
                             });
@@ -256,8 +280,7 @@ final class WritePipeline {
             }
             change(reign.held(), judged);
             if (waiter != null && reply.error() instanceof KeyError.Locked locked) {
-                return new Decision.InLine(
-                        locked, waiters.enlist(locked.lock(), waiter.start(), waiter.mode()));
+                return new Decision.InLine(locked, waiters.enlist(locked.lock(), waiter));
             }
             return new Decision.Done(judged, reign);
         }

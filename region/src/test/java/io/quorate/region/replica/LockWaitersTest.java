@@ -8,6 +8,7 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.replica.LockWaiters.Claim;
 import io.quorate.region.replica.LockWaiters.Waiter;
 import io.quorate.region.replica.LockWaiters.Wake;
 import io.quorate.tso.api.Timestamp;
@@ -19,14 +20,15 @@ class LockWaitersTest {
     private static final Timestamp FIRST = new Timestamp(2);
     private static final Timestamp SECOND = new Timestamp(4);
 
-    private final LockWaiters waiters = new LockWaiters();
+    private final Latches latches = new Latches();
+    private final LockWaiters waiters = new LockWaiters(latches);
 
     @Test
     void oneIsWokenAtATimeTheOldestTransactionFirst() {
         Waiter second = enlist(KEY, SECOND, RowLock.UPDATE, RowLock.UPDATE);
         Waiter first = enlist(KEY, FIRST, RowLock.UPDATE, RowLock.UPDATE);
         waiters.wakeFirst(KEY);
-        assertThat(first.wake().peek()).isEqualTo(new Wake.Released());
+        assertThat(first.wake().peek()).isEqualTo(new Wake.Released(true, null));
         assertThat(second.wake().isDone()).isFalse();
         waiters.wakeFirst(KEY);
         assertThat(second.wake().isDone()).isTrue();
@@ -73,7 +75,29 @@ class LockWaitersTest {
         assertThat(List.of(first, second)).allMatch(each -> each.wake().isDone());
     }
 
+    @Test
+    void aPrewriteIsWokenOutOfTurnButKeepsOthersBehindItWaiting() {
+        Waiter first =
+                enlist(KEY, new Claim(FIRST, RowLock.UPDATE, Claim.Kind.PREWRITE), RowLock.UPDATE);
+        Waiter second = enlist(KEY, SECOND, RowLock.UPDATE, RowLock.UPDATE);
+        Waiter third =
+                enlist(
+                        KEY,
+                        new Claim(new Timestamp(6), RowLock.UPDATE, Claim.Kind.PREWRITE),
+                        RowLock.UPDATE);
+
+        waiters.wakeFirst(KEY);
+
+        assertThat(first.wake().peek()).isEqualTo(new Wake.Released(true, null));
+        assertThat(second.wake().isDone()).isFalse();
+        assertThat(third.wake().peek()).isEqualTo(new Wake.Released(false, null));
+    }
+
     private Waiter enlist(ByteSlice key, Timestamp start, RowLock wanted, RowLock held) {
+        return enlist(key, new Claim(start, wanted, Claim.Kind.SEVERAL_KEYS), held);
+    }
+
+    private Waiter enlist(ByteSlice key, Claim claim, RowLock held) {
         Timestamp holder = Timestamp.ZERO;
         LockInfo blocking =
                 new LockInfo(
@@ -87,6 +111,6 @@ class LockWaitersTest {
                         held,
                         CommitProtocol.TWO_PHASE,
                         List.of());
-        return waiters.enlist(blocking, start, wanted);
+        return waiters.enlist(blocking, claim);
     }
 }

@@ -12,7 +12,6 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
@@ -25,8 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// Prewrites the mutations of one region: settles or waits for the locks in the way, and tries again.
 final class Prewriter {
     private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long BACKOFF_FIRST_NANOS = 2 * NANOS_PER_MILLI;
-    private static final long BACKOFF_MAX_NANOS = 200 * NANOS_PER_MILLI;
+
+    /// A request that waits at its region does not hear that another region refused, and keeps its transaction's other
+    /// locks meanwhile. So waits begin short, and double.
+    private static final long FIRST_WAIT_MILLIS = 2;
+
+    private static final long WAIT_MILLIS_MAX = 200;
 
     private final RegionCalls calls;
     private final LockResolver resolver;
@@ -53,11 +56,17 @@ final class Prewriter {
 
     /// Prewrites, as long as it takes to get past others' locks.
     PrewriteResult prewrite(List<Mutation> mutations, boolean onePhase, CommitProtocol protocol) {
-        Backoff backoff = new Backoff(calls.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+
         try (LockWait wait =
-                new LockWait(calls.env(), detector, plan.start(), plan.lockTimeoutMillis())) {
+                new LockWait(
+                        calls.env(),
+                        detector,
+                        plan.start(),
+                        plan.lockTimeoutMillis(),
+                        !onePhase || plan.locked())) {
+            Waiting waiting = new Waiting(wait);
             while (!givenUp) {
-                PrewriteResult result = tryOnce(mutations, onePhase, protocol, wait, backoff);
+                PrewriteResult result = tryOnce(mutations, onePhase, protocol, waiting);
                 if (result != null) {
                     return result;
                 }
@@ -70,11 +79,7 @@ final class Prewriter {
 
     /// Null where it has to be tried again.
     private @Nullable PrewriteResult tryOnce(
-            List<Mutation> mutations,
-            boolean onePhase,
-            CommitProtocol protocol,
-            LockWait wait,
-            Backoff backoff) {
+            List<Mutation> mutations, boolean onePhase, CommitProtocol protocol, Waiting waiting) {
         boolean listsSecondaries =
                 protocol == CommitProtocol.ASYNC
                         && mutations.stream().anyMatch(each -> each.key().equals(plan.primary()));
@@ -83,10 +88,11 @@ final class Prewriter {
                         ? plan.keys().stream().filter(key -> !key.equals(plan.primary())).toList()
                         : List.of();
         Timestamp maxCommit = plan.limit().latest();
+        long waitMillis = waiting.takeMillis();
         SendResult sent =
                 calls.send(
                         mutations.getFirst().key(),
-                        RegionCalls.TIMEOUT_NANOS,
+                        RegionCalls.TIMEOUT_NANOS + waitMillis * NANOS_PER_MILLI,
                         header ->
                                 new RegionRequest.Prewrite(
                                         header,
@@ -98,14 +104,14 @@ final class Prewriter {
                                         onePhase,
                                         maxCommit,
                                         protocol,
-                                        secondaries));
+                                        secondaries,
+                                        waitMillis));
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
                     judge(
                             RegionCalls.as(RegionReply.Prewritten.class, answer),
                             mutations.getLast().key().successor(),
-                            wait,
-                            backoff);
+                            waiting);
             case SendResult.Regroup() -> new PrewriteResult.Regroup();
             case SendResult.Unavailable(String why) ->
                     new PrewriteResult.Refused(new AbortReason.Unreachable(why));
@@ -114,7 +120,7 @@ final class Prewriter {
     }
 
     private @Nullable PrewriteResult judge(
-            RegionReply.Prewritten answer, ByteSlice end, LockWait wait, Backoff backoff) {
+            RegionReply.Prewritten answer, ByteSlice end, Waiting waiting) {
         return switch (answer.error()) {
             case null ->
                     answer.committedAt() == null
@@ -122,9 +128,7 @@ final class Prewriter {
                             : new PrewriteResult.Committed(answer.committedAt());
             case KeyError.Locked(LockInfo lock) -> {
                 Check.that(!lock.start().equals(plan.start()), "no own lock is in the way");
-                if (!(resolver.settleForWrite(lock, end) instanceof Settlement.Cleared)) {
-                    backoff.pause(wait.nextSliceMillis(lock) * NANOS_PER_MILLI);
-                }
+                waiting.meet(lock, end);
                 yield null;
             }
             case KeyError.WriteConflict(ByteSlice key, _, _) ->
@@ -147,6 +151,33 @@ final class Prewriter {
             case KeyError.LockNotFound error -> throw impossible(error);
             case KeyError.WaitTimeout error -> throw impossible(error);
         };
+    }
+
+    /// The waits of one region's prewrite.
+    private final class Waiting {
+        private final LockWait wait;
+        private long nextMillis;
+        private long limitMillis = FIRST_WAIT_MILLIS;
+
+        Waiting(LockWait wait) {
+            this.wait = wait;
+        }
+
+        /// Settles the lock, or has the next request wait for it.
+        void meet(LockInfo lock, ByteSlice end) {
+            long nowMillis = plan.start().millis() + plan.ageMillis().getAsLong();
+            boolean mayBeOver = resolver.isLeftOver(lock) || wait.suspects(lock, nowMillis);
+            if (!mayBeOver || !(resolver.settleForWrite(lock, end) instanceof Settlement.Cleared)) {
+                nextMillis = Math.min(wait.nextSliceMillis(lock), limitMillis);
+                limitMillis = Math.min(2 * limitMillis, WAIT_MILLIS_MAX);
+            }
+        }
+
+        long takeMillis() {
+            long millis = nextMillis;
+            nextMillis = 0;
+            return millis;
+        }
     }
 
     private static Error impossible(KeyError error) {

@@ -23,6 +23,9 @@ public final class DetectorNode implements WaitGraph {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long CALL_NANOS = 200 * NANOS_PER_MILLI;
 
+    /// For so long after a deadlock on this node, its waiters expect more.
+    private static final long RECENT_NANOS = 30_000 * NANOS_PER_MILLI;
+
     private final Env env;
     private final DetectorHost host;
     private final Service<DetectorRequest, Verdict> service = DetectorCodecs.service();
@@ -34,7 +37,10 @@ public final class DetectorNode implements WaitGraph {
 
     private volatile Function<Timestamp, Waiter> waiterOf = Waiter::of;
 
+    private volatile long recentUntilNanos;
+
     public DetectorNode(Env env, DetectorHost host) {
+        recentUntilNanos = env.clock().nanos();
         this.env = env;
         this.host = host;
         env.network().serve(service, (_, request) -> handle(request));
@@ -50,9 +56,15 @@ public final class DetectorNode implements WaitGraph {
         List<Blocker> blockers = holders.stream().<Blocker>map(Blocker.RowHolder::new).toList();
         if (waits(waiter, blockers, ttlMillis) instanceof Verdict.Deadlock(List<Waiter> cycle)) {
             rowWaits.remove(transaction);
+            recentUntilNanos = env.clock().nanos() + RECENT_NANOS;
             return cycle.stream().flatMap(each -> each.transactions().stream().limit(1)).toList();
         }
         return List.of();
+    }
+
+    /// Reporting every short wait costs two calls, which only a workload with deadlocks gets back.
+    boolean hasRecentDeadlock() {
+        return recentUntilNanos - env.clock().nanos() > 0;
     }
 
     void waitsNoMore(Timestamp transaction) {

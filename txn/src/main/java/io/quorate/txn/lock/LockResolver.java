@@ -83,6 +83,12 @@ public final class LockResolver {
         return met.protocol() == CommitProtocol.VALIDATED && decided.get(met.start()) == null;
     }
 
+    /// Whether the lock's transaction is known to have ended, and may have left so many locks that a writer should not
+    /// wait for its coordinator to remove them.
+    public boolean isLeftOver(LockInfo met) {
+        return met.protocol() != CommitProtocol.ASYNC && decided.get(met.start()) != null;
+    }
+
     /// What became of a transaction; decides it where that is possible. Throws if that cannot be learned.
     public TransactionManager.Outcome outcome(ByteSlice primary, Timestamp start) {
         return switch (askPrimary(

@@ -7,16 +7,22 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.LockInfo;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One transaction's waiting for one set of locks: how long it may still take, and whether it is part
 /// of a deadlock. The waiting itself is done in slices by whoever holds this, who asks before each.
 ///
 /// Close it when the waiting is over, however it ended.
 public final class LockWait implements AutoCloseable {
-    /// The first wait: most holders are just committing. The detector is told only afterwards. Each wait
-    /// is twice as long as the one before, so that a deadlock is found in about the time it took to
-    /// come about.
+    /// The first wait: most holders are just committing. The detector is told only afterwards. Later waits last as long
+    /// as all before, so that a deadlock is found in about the time it took to come about.
     private static final long FIRST_SLICE_MILLIS = 20;
+
+    /// The same where a deadlock is likely. The detector is told at once, and waits grow half as fast.
+    private static final long EAGER_SLICE_MILLIS = 1;
+
+    /// A holder that has been in the way for less is taken to be alive.
+    private static final long TRUST_NANOS = 10_000_000;
 
     /// How long to wait at most before asking again whether the holder lives, and telling the detector
     /// again.
@@ -31,16 +37,42 @@ public final class LockWait implements AutoCloseable {
     private final DetectorNode detector;
     private final Timestamp waiter;
     private final long timeoutMillis;
+    private final boolean holdsLocks;
     private long startedNanos;
     private boolean started;
-    private long sliceMillis = FIRST_SLICE_MILLIS;
+    private @Nullable Timestamp holder;
+    private long holderSinceNanos;
     private boolean registered;
 
-    public LockWait(Env env, DetectorNode detector, Timestamp waiter, long timeoutMillis) {
+    /// @param holdsLocks whether the waiter may have row locks that others wait for
+    public LockWait(
+            Env env,
+            DetectorNode detector,
+            Timestamp waiter,
+            long timeoutMillis,
+            boolean holdsLocks) {
+        this.holdsLocks = holdsLocks;
         this.env = env;
         this.detector = detector;
         this.waiter = waiter;
         this.timeoutMillis = timeoutMillis;
+    }
+
+    /// Whether the holder's primary should be asked before waiting. That takes a timestamp and the primary's latch, and
+    /// on a contended row only tells that the holder lives.
+    ///
+    /// @param nowMillis about the oracle's time
+    public boolean suspects(LockInfo lock, long nowMillis) {
+        long now = env.clock().nanos();
+        if (!lock.start().equals(holder)) {
+            holder = lock.start();
+            holderSinceNanos = now;
+        }
+        return now - holderSinceNanos >= TRUST_NANOS || isExpired(lock, nowMillis);
+    }
+
+    static boolean isExpired(LockInfo lock, long nowMillis) {
+        return nowMillis - lock.start().millis() >= lock.ttlMillis();
     }
 
     /// How many milliseconds to wait for `lock` now. Throws DEADLOCK_DETECTED if this transaction has to
@@ -50,22 +82,28 @@ public final class LockWait implements AutoCloseable {
             throw Cancellation.error();
         }
         long now = env.clock().nanos();
-        if (!started) {
+        boolean isEager = holdsLocks && detector.hasRecentDeadlock();
+        boolean isFirst = !started;
+        if (isFirst) {
             started = true;
             startedNanos = now;
-            return timeoutMillis == 0 ? sliceMillis : Math.min(sliceMillis, timeoutMillis);
         }
         long waitedMillis = (now - startedNanos) / NANOS_PER_MILLI;
         if (timeoutMillis > 0 && waitedMillis >= timeoutMillis) {
             throw notAvailable(lock, "lock_timeout (" + timeoutMillis + " ms) passed");
         }
-        registered = true;
-        List<Timestamp> circle = detector.waits(waiter, lock.holders(), EDGE_MILLIS);
-        if (!circle.isEmpty()) {
-            registered = false;
-            throw deadlock(circle);
+        if (isEager || !isFirst) {
+            registered = true;
+            List<Timestamp> circle = detector.waits(waiter, lock.holders(), EDGE_MILLIS);
+            if (!circle.isEmpty()) {
+                registered = false;
+                throw deadlock(circle);
+            }
         }
-        sliceMillis = Math.min(SLICE_MILLIS_MAX, sliceMillis * 2);
+        long sliceMillis =
+                isEager
+                        ? Math.clamp(waitedMillis / 2, EAGER_SLICE_MILLIS, SLICE_MILLIS_MAX)
+                        : Math.clamp(waitedMillis, FIRST_SLICE_MILLIS, SLICE_MILLIS_MAX);
         return timeoutMillis == 0
                 ? sliceMillis
                 : Math.max(1, Math.min(sliceMillis, timeoutMillis - waitedMillis));

@@ -6,6 +6,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
@@ -21,8 +22,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -61,7 +64,12 @@ public final class PessimisticLocker {
                 !request.newest() || keys.size() == 1,
                 "the newest version is asked for one key at a time, else the primary may be absent");
         try (LockWait wait =
-                new LockWait(calls.env(), detector, request.waiter(), request.timeoutMillis())) {
+                new LockWait(
+                        calls.env(),
+                        detector,
+                        request.waiter(),
+                        request.timeoutMillis(),
+                        !table.isEmpty() || keys.size() > 1)) {
             Locking locking = new Locking(table, request, wait);
             locking.enqueue(keys);
             while (!locking.open.isEmpty()) {
@@ -110,6 +118,11 @@ public final class PessimisticLocker {
         final LockWait wait;
         final Deque<Part> open = new ArrayDeque<>();
         final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
+
+        /// Keys that an unanswered request may have locked at a newer version. A plain request would find that lock
+        /// and not tell.
+        final Set<ByteSlice> maybeAhead = new HashSet<>();
+
         final Backoff backoff =
                 new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
 
@@ -156,6 +169,17 @@ public final class PessimisticLocker {
             return primary == null ? part.keys().getFirst() : primary;
         }
 
+        /// Whether a key that was waited for is locked even if its holder changed it. The statement runs again then, and
+        /// would otherwise go to the end of the line each time. PostgreSQL keeps such a lock too.
+        private boolean keepsTurn(Part part) {
+            return (part.waitMillis() > 0 || maybeAhead.contains(part.keys().getFirst()))
+                    && part.keys().size() == 1
+                    && request.rerunHelps()
+                    && !request.newest()
+                    && request.upgraded() == null
+                    && request.duplicate() == null;
+        }
+
         private SendResult ask(Part part) {
             ByteSlice primary = primaryFor(part);
             return calls.send(
@@ -171,7 +195,7 @@ public final class PessimisticLocker {
                                     request.ttlMillis().getAsLong(),
                                     part.waitMillis(),
                                     request.duplicate() != null,
-                                    request.newest(),
+                                    request.newest() || keepsTurn(part),
                                     true,
                                     request.mode(),
                                     request.upgraded()));
@@ -180,6 +204,9 @@ public final class PessimisticLocker {
         private void note(Part part, SendResult result) {
             if (result instanceof SendResult.Unknown) {
                 table.addPerhaps(part.keys());
+                if (keepsTurn(part)) {
+                    maybeAhead.addAll(part.keys());
+                }
             }
             if (result instanceof SendResult.Answered(Answer answer)) {
                 RegionReply.Locked locked = RegionCalls.as(RegionReply.Locked.class, answer);
@@ -188,6 +215,12 @@ public final class PessimisticLocker {
                     Check.that(
                             count > 0 && count <= part.keys().size(),
                             "a reply has the values of the first keys");
+                    if (keepsTurn(part) && locked.values().getFirst() == null) {
+                        // A key without a row was not locked.
+                        maybeAhead.remove(part.keys().getFirst());
+                        open.addFirst(new Part(part.keys(), 0, part.unanswered()));
+                        return;
+                    }
                     if (!request.newest() || locked.values().getFirst() != null) {
                         table.add(
                                 part.keys().subList(0, count),
@@ -211,6 +244,9 @@ public final class PessimisticLocker {
                     KeyError error = answer.error();
                     if (error != null) {
                         refused(part, error);
+                    } else if (keepsTurn(part)
+                            && isChanged(RegionCalls.as(RegionReply.Locked.class, answer))) {
+                        throw Conflicts.newerRow(part.keys().getFirst(), true);
                     }
                 }
                 case SendResult.Regroup() -> {
@@ -227,6 +263,10 @@ public final class PessimisticLocker {
                     open.addFirst(new Part(part.keys(), 0, part.unanswered() + 1));
                 }
             }
+        }
+
+        private boolean isChanged(RegionReply.Locked locked) {
+            return locked.forUpdate().isAfter(request.forUpdate());
         }
 
         private void refused(Part part, KeyError error) {
@@ -257,9 +297,9 @@ public final class PessimisticLocker {
 
         private void blocked(Part part, LockInfo lock) {
             Check.that(!lock.start().equals(request.start()), "nobody waits for his own lock");
-            Settlement settlement =
-                    resolver.settleForWrite(lock, part.keys().getLast().successor());
-            if (settlement instanceof Settlement.Cleared) {
+            if (mayBeOver(lock)
+                    && resolver.settleForWrite(lock, part.keys().getLast().successor())
+                            instanceof Settlement.Cleared) {
                 open.addFirst(new Part(part.keys(), 0, part.unanswered()));
                 return;
             }
@@ -273,6 +313,20 @@ public final class PessimisticLocker {
                                         wait.nextSliceMillis(lock),
                                         part.unanswered()));
             }
+        }
+
+        /// Whether it is worth asking if the lock's transaction has ended.
+        private boolean mayBeOver(LockInfo lock) {
+            long ageMillis = request.ttlMillis().getAsLong() - KeepAlive.FIRST_TTL_MILLIS;
+            long nowMillis = request.start().millis() + ageMillis;
+            return resolver.isLeftOver(lock)
+                    || switch (request.waitPolicy()) {
+                        case WAIT -> wait.suspects(lock, nowMillis);
+                        case SKIP_LOCKED ->
+                                lock.kind() != LockKind.PESSIMISTIC
+                                        || LockWait.isExpired(lock, nowMillis);
+                        case NOWAIT -> true;
+                    };
         }
 
         private void skip(Part part, ByteSlice key) {

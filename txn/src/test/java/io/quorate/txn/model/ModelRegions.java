@@ -146,15 +146,21 @@ public final class ModelRegions {
             }
             Answer answer = store.handle(request);
             if (request instanceof RegionRequest.PessimisticLock lock) {
-                answer = waitForLock(lock, answer);
+                answer = waitForLock(lock, lock.waitMillis(), answer);
+                LockInfo blocking = blocking(answer);
+                if (blocking != null && lock.waitMillis() > 0) {
+                    answer = Locked.refused(new KeyError.WaitTimeout(blocking));
+                }
+            } else if (request instanceof RegionRequest.Prewrite prewrite) {
+                answer = waitForLock(prewrite, prewrite.waitMillis(), answer);
             }
             travel();
             return new SendResult.Answered(answer);
         }
 
-        private Answer waitForLock(RegionRequest.PessimisticLock request, Answer first) {
+        private Answer waitForLock(RegionRequest request, long waitMillis, Answer first) {
             Answer answer = first;
-            long left = request.waitMillis();
+            long left = waitMillis;
             LockInfo blocking = blocking(answer);
             while (blocking != null && left > 0) {
                 env.tasks().sleepNanos(NANOS_PER_MILLI);
@@ -162,9 +168,7 @@ public final class ModelRegions {
                 answer = store.handle(request);
                 blocking = blocking(answer);
             }
-            return blocking != null && request.waitMillis() > 0
-                    ? Locked.refused(new KeyError.WaitTimeout(blocking))
-                    : answer;
+            return answer;
         }
 
         private static @Nullable LockInfo blocking(Answer answer) {
