@@ -22,6 +22,7 @@ public final class CompiledPlan {
     private final Evaluators evaluators;
     private final PlanNode.@Nullable IndexScan pointScan;
     private final RequiredPrivileges privileges;
+    private final Contention contention = new Contention();
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
     public CompiledPlan(PhysicalPlan physical) {
@@ -47,6 +48,11 @@ public final class CompiledPlan {
     /// Whether its runs may have an [only key][Execution#onlyKey].
     public boolean isPointQuery() {
         return pointScan != null;
+    }
+
+    /// The one thing about it that changes; it affects no result.
+    public Contention contention() {
+        return contention;
     }
 
     /// Whether its rows can be computed as they are fetched, with no restart.

@@ -260,7 +260,9 @@ final class RowPortal implements QueryPortal {
             Schema schema = unblockedSchema();
             CompiledPlan ready = planFor(schema);
             LockMode mode =
-                    attempt < OPTIMISTIC_TRIES && !ready.physical().access().locksRows()
+                    attempt < OPTIMISTIC_TRIES
+                                    && !ready.physical().access().locksRows()
+                                    && !ready.contention().claimLockingRun()
                             ? LockMode.OPTIMISTIC
                             : transactions.lockMode();
             Transaction transaction = transactions.alone(mode);
@@ -278,6 +280,9 @@ final class RowPortal implements QueryPortal {
                 transaction.rollback();
                 if (!isConflict(error) || attempt + 1 >= TRIES) {
                     throw error;
+                }
+                if (mode == LockMode.OPTIMISTIC && affected == 1) {
+                    ready.contention().noteConflict();
                 }
                 session.settings().rollbackTo(settings);
                 transactions.channels().rollbackTo(notifications);

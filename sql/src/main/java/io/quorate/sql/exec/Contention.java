@@ -1,0 +1,21 @@
+package io.quorate.sql.exec;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Whether a statement that changes one row has lately lost it to another transaction. On a hot row nearly every
+/// optimistic try fails, so the next runs of that plan, in any session, lock the row and wait their turn.
+public final class Contention {
+    /// So many runs lock after a conflict; then one tries without again.
+    private static final int LOCKING_RUNS = 128;
+
+    private final AtomicInteger runsLeft = new AtomicInteger();
+
+    public void noteConflict() {
+        runsLeft.set(LOCKING_RUNS);
+    }
+
+    /// Whether this run should lock; counts it.
+    public boolean claimLockingRun() {
+        return runsLeft.get() > 0 && runsLeft.getAndDecrement() > 0;
+    }
+}
