@@ -1,8 +1,10 @@
 package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
 import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -58,7 +60,8 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
         try {
             Files.write(path, file.asReadOnlyArray());
         } catch (IOException e) {
-            throw asRocksError(path, e, path.getParent().toFile().getUsableSpace() < file.length());
+            File directory = Check.present(path.getParent(), "it is in `ingest`").toFile();
+            throw asRocksError(path, e, directory.getUsableSpace() < file.length());
         }
     }
 
