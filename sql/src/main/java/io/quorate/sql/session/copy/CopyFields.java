@@ -26,7 +26,24 @@ final class CopyFields {
     }
 
     List<@Nullable String> split(String line) {
-        return options.csv() ? csvFields(line) : textFields(line);
+        if (options.csv()) {
+            return csvFields(line);
+        }
+        return line.indexOf('\\') < 0 ? plainFields(line) : textFields(line);
+    }
+
+    /// As [#textFields], for a line without escapes.
+    private List<@Nullable String> plainFields(String text) {
+        List<@Nullable String> fields = new ArrayList<>();
+        for (int start = 0; start <= text.length(); ) {
+            int found = text.indexOf(delimiter, start);
+            int end = found < 0 ? text.length() : found;
+            String field = text.substring(start, end);
+            ValueSize.checkElements(fields.size());
+            fields.add(field.equals(options.nullText()) ? null : field);
+            start = end + 1;
+        }
+        return fields;
     }
 
     private List<@Nullable String> textFields(String text) {
