@@ -69,6 +69,9 @@ configure_jvm() {
     *) fail "QUORATE_GC is '$QUORATE_GC'; set it to shenandoah (short pauses) or parallel (more throughput)." ;;
   esac
 
+  # RocksDB's cache is filled and evicted by many threads. glibc would give each an arena that keeps what was freed there.
+  export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+
   # Last, so that they override the defaults. Split at white space, without expanding the * of -Xlog:gc*.
   read -r -d '' -a extra <<<"${QUORATE_JAVA_OPTS:-}" || true
   jvm+=(${extra[@]+"${extra[@]}"})
