@@ -1,6 +1,7 @@
 package io.quorate.region.command;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyError;
 import io.quorate.region.api.RegionReply.Done;
 import io.quorate.region.api.RegionRequest.Commit;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The second phase of a commit. On the primary it decides the transaction.
 public final class CommitCommand implements WriteCommand {
     private final Commit request;
+    private boolean isAsync;
 
     public CommitCommand(Commit request) {
         this.request = request;
@@ -39,10 +41,16 @@ public final class CommitCommand implements WriteCommand {
                 return Outcome.unchanged(
                         new Done(new KeyError.CommitTooEarly(key, lock.minCommit())));
             } else {
+                isAsync = lock.protocol() == CommitProtocol.ASYNC;
                 writes.commit(locks, lock, request.commit());
             }
         }
         return writes.with(new Done(null));
+    }
+
+    @Override
+    public boolean onlyCleansUp() {
+        return isAsync;
     }
 
     /// Nothing is wrong if the commit was done before.

@@ -45,6 +45,11 @@ public interface WriteCommand {
         return null;
     }
 
+    /// After [#evaluate]: whether its writes only clean up after a commit, so that its sender does not wait for them.
+    default boolean onlyCleansUp() {
+        return false;
+    }
+
     /// What is to be written, in one step, and what is answered once it is.
     ///
     /// @param files to be ingested instead of `writes`, which is empty then

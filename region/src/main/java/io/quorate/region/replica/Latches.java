@@ -43,18 +43,17 @@ final class Latches {
             keys = new ArrayList<>(keysMax);
         }
 
+        boolean isFirst() {
+            return turn.isDone();
+        }
+
         /// Gives the keys to the next in line. Only once.
         void release() {
             leave(this);
         }
     }
 
-    /// Waits for all the keys; null if that took longer than `timeoutNanos`.
-    @Nullable Holding acquire(Env env, List<ByteSlice> keys, long timeoutNanos) {
-        return await(env, enqueue(keys), timeoutNanos);
-    }
-
-    /// As [#acquire], for a place that was [reserved][#reserve].
+    /// Waits until the place is first at all its keys; null if that took longer than `timeoutNanos`.
     @Nullable Holding await(Env env, Holding holding, long timeoutNanos) {
         if (holding.turn.await(env, timeoutNanos) == null) {
             holding.release();
@@ -82,7 +81,18 @@ final class Latches {
         return holding;
     }
 
-    private Holding enqueue(List<ByteSlice> keys) {
+    /// Whether a command waits for one of the keys.
+    boolean hasWaiters(List<ByteSlice> keys) {
+        lock.lock();
+        try {
+            return !waiting.isEmpty() && keys.stream().anyMatch(waiting::containsKey);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// A place in the queues of all the keys, to be awaited or released.
+    Holding enqueue(List<ByteSlice> keys) {
         Holding holding = new Holding(keys.size());
         lock.lock();
         try {

@@ -14,9 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Lets readers wait for a stored lock to be removed.
 final class LockRemovals {
     private final StorageEngine engine;
+    private final DeferredProposals deferred;
     private final Map<ByteSlice, Promise<Boolean>> awaited = new ConcurrentHashMap<>();
 
-    LockRemovals(StorageEngine engine) {
+    LockRemovals(StorageEngine engine, DeferredProposals deferred) {
+        this.deferred = deferred;
         this.engine = engine;
     }
 
@@ -24,6 +26,7 @@ final class LockRemovals {
     boolean await(Env env, LockInfo lock, long timeoutNanos) {
         Promise<Boolean> removed = awaited.computeIfAbsent(lock.key(), _ -> new Promise<>());
         try {
+            deferred.release();
             ByteSlice stored = engine.get(Family.LOCK, lock.key());
             return stored == null
                     || !LockRecord.decode(stored).belongsTo(lock.start())
@@ -33,6 +36,10 @@ final class LockRemovals {
             awaited.remove(lock.key(), removed);
             removed.complete(true);
         }
+    }
+
+    boolean isAwaited(List<ByteSlice> keys) {
+        return !awaited.isEmpty() && keys.stream().anyMatch(awaited::containsKey);
     }
 
     /// After the engine and the row cache have the removal.

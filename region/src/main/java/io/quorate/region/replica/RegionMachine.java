@@ -116,7 +116,7 @@ final class RegionMachine implements StateMachine {
         this.merged = context.merged();
         this.installing = context.installs().readLock();
         this.known = new KnownRows(context.memos(), context.rowCache());
-        this.lockRemovals = new LockRemovals(engine);
+        this.lockRemovals = new LockRemovals(engine, context.deferred());
         this.size = new RegionSize(engine);
         this.descriptor = descriptor;
         this.listener = listener;

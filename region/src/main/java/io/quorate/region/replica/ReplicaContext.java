@@ -48,6 +48,7 @@ public record ReplicaContext(
         long garbageMin,
         GroupFeed changes,
         GroupFeed requests,
+        DeferredProposals deferred,
         AtomicLong readFloor) {
 
     /// Takes what comes and goes. The regions a split made: they are in the engine and wait to be opened. Must not block.

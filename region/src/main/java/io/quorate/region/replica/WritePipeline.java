@@ -229,10 +229,11 @@ final class WritePipeline {
                 return new Try.Replied(refusal);
             }
             Env env = context.env();
-            Latches.Holding latch =
-                    reserved == null
-                            ? latches.acquire(env, keys, deadline.leftNanos())
-                            : latches.await(env, reserved, deadline.leftNanos());
+            Latches.Holding place = reserved == null ? latches.enqueue(keys) : reserved;
+            if (!place.isFirst()) {
+                context.deferred().release();
+            }
+            Latches.Holding latch = latches.await(env, place, deadline.leftNanos());
             if (latch == null) {
                 return new Try.Replied(
                         new RegionError.ServerBusy("other requests work on the keys"));
@@ -381,7 +382,18 @@ final class WritePipeline {
                 throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)
                         .withHint("Use shorter keys.");
             }
+            if (judged.command().onlyCleansUp()) {
+                context.deferred().defer(this::isAwaited);
+            } else {
+                context.deferred().release();
+            }
             return group.propose(reign.term(), bytes);
+        }
+
+        private boolean isAwaited() {
+            return !waiters.isEmpty()
+                    || latches.hasWaiters(keys)
+                    || machine.lockRemovals().isAwaited(keys);
         }
 
         /// Who does not hear whether he has a lock gives it back in any case.

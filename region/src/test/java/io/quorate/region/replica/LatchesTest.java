@@ -67,7 +67,12 @@ class LatchesTest {
             Latches latches = new Latches();
             Latches.Holding first = world.call(env, () -> acquire(latches, env, List.of(A)));
             world.run(
-                    env, () -> assertThat(latches.acquire(env, List.of(A, B), 1_000_000)).isNull());
+                    env,
+                    () ->
+                            assertThat(
+                                            latches.await(
+                                                    env, latches.enqueue(List.of(A, B)), 1_000_000))
+                                    .isNull());
             world.run(env, () -> acquire(latches, env, List.of(B)).release());
             first.release();
             world.run(env, () -> acquire(latches, env, List.of(A, B)).release());
@@ -116,7 +121,7 @@ class LatchesTest {
     }
 
     private static Latches.Holding acquire(Latches latches, Env env, List<ByteSlice> keys) {
-        Latches.Holding holding = latches.acquire(env, keys, LONG_NANOS);
+        Latches.Holding holding = latches.await(env, latches.enqueue(keys), LONG_NANOS);
         if (holding == null) {
             throw new AssertionError("waited an hour for latches");
         }
