@@ -9,6 +9,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyError;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionClient;
@@ -64,7 +65,7 @@ public final class RegionRouter implements RegionClient {
     /// @param local the regions of this node; null where it has none
     /// @param nodes all nodes that may hold regions, this one too
     public RegionRouter(Env env, @Nullable LocalRegions local, Supplier<List<NodeId>> nodes) {
-        this(env, local, nodes, null);
+        this(env, local, nodes, null, KeyGroups.NONE);
     }
 
     /// @param management null for a router that neither uses the directory nor splits
@@ -72,7 +73,8 @@ public final class RegionRouter implements RegionClient {
             Env env,
             @Nullable LocalRegions local,
             Supplier<List<NodeId>> nodes,
-            @Nullable RegionManagement management) {
+            @Nullable RegionManagement management,
+            KeyGroups groups) {
         this.env = env;
         this.local = local;
         finder =
@@ -88,7 +90,8 @@ public final class RegionRouter implements RegionClient {
                         : new PreSplitter(
                                 this,
                                 new RegionLeaders(env, this)::split,
-                                management.split().regionBytesMax());
+                                management.split().regionBytesMax(),
+                                groups);
     }
 
     @Override

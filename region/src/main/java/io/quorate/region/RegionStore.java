@@ -12,6 +12,7 @@ import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.region.api.EngineBatch;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionDescriptor;
@@ -36,6 +37,7 @@ import io.quorate.region.known.RowCache;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.Deadline;
+import io.quorate.region.replica.DeferredProposals;
 import io.quorate.region.replica.MergedReplicas;
 import io.quorate.region.replica.RegionRecords;
 import io.quorate.region.replica.RegionReplica;
@@ -78,6 +80,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final StorageEngine engine;
     private final RegionStoreOptions options;
     private final ReplicaContext context;
+    private volatile KeyGroups keyGroups = KeyGroups.NONE;
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
     private final EngineMonitor monitor;
@@ -153,6 +156,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         options.garbageMin(),
                         groups.changes(),
                         groups.requests(),
+                        new DeferredProposals(env),
                         new AtomicLong());
         closer = new TimestampCloser(context, replicas);
     }
@@ -221,11 +225,17 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 WriteThrottle.ANNOUNCE_NANOS,
                 () -> throttle.announce(management.nodes()));
         repeat("region-close", TimestampCloser.ROUND_NANOS, closer::round);
-        Splitter splitter = new Splitter(env, groups, replicas, management);
+        KeyGroups current = key -> keyGroups.startOf(key);
+        Splitter splitter = new Splitter(env, groups, replicas, management, current);
         repeat("region-split", management.split().roundNanos(), splitter::round);
-        RegionRouter router = new RegionRouter(env, this, management.nodes(), management);
+        RegionRouter router = new RegionRouter(env, this, management.nodes(), management, current);
         serveMerges(management, splitter, new RegionLeaders(env, router));
         return router;
+    }
+
+    /// From now on automatic splits keep these groups whole where they can.
+    public void keepTogether(KeyGroups together) {
+        keyGroups = together;
     }
 
     /// From now on the regions that are led here take over small idle neighbours. Once, after [#manage].

@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionRequest;
@@ -29,6 +30,7 @@ final class Splitter {
     private final Env env;
     private final Map<RegionId, RegionReplica> replicas;
     private final RegionManagement management;
+    private final KeyGroups keyGroups;
     private final GroupFeed.Reader changes;
     private final GroupFeed.Reader requests;
 
@@ -45,7 +47,9 @@ final class Splitter {
             Env env,
             RaftStore groups,
             Map<RegionId, RegionReplica> replicas,
-            RegionManagement management) {
+            RegionManagement management,
+            KeyGroups keyGroups) {
+        this.keyGroups = keyGroups;
         this.env = env;
         changes = groups.changes().reader();
         requests = groups.requests().reader();
@@ -104,7 +108,7 @@ final class Splitter {
             // With one replica the load has nowhere to go.
             long limit =
                     region.replicas().size() > 1 ? management.split().requestsPerSecondMax() : 0;
-            ByteSlice key = replica.load().endRound(nanos, limit);
+            ByteSlice key = replica.load().endRound(nanos, limit, keyGroups);
             if (replica.load()
                     .countIdleness(replica.isLeading(), management.split().idlePerSecondMax())) {
                 each.remove();
@@ -133,7 +137,8 @@ final class Splitter {
                 replica.size()
                         .splitKeys(
                                 () -> replica.descriptor().range(),
-                                management.split().regionBytesMax());
+                                management.split().regionBytesMax(),
+                                keyGroups);
         if (!keys.isEmpty()) {
             split(region, keys, "size");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
@@ -60,6 +61,29 @@ class AutomaticSplitTest {
                     assertThat(region.leader()).isNotNull();
                 });
         assertThat(cluster.isSame(RegionCluster.NODES)).isTrue();
+    }
+
+    @Test
+    void splitsPreferTheBoundariesOfGroups() {
+        start(BY_SIZE);
+        // Groups of ten keys and a sixth of the limit, and then one of several regions.
+        List<ByteSlice> starts = IntStream.rangeClosed(0, 20).mapToObj(i -> key(10 * i)).toList();
+        KeyGroups groups =
+                key ->
+                        starts.reversed().stream()
+                                .filter(start -> start.compareTo(key) <= 0)
+                                .findFirst()
+                                .orElse(key);
+        RegionCluster.NODES.forEach(node -> cluster.node(node).store().keepTogether(groups));
+        on(() -> IntStream.range(0, 400).forEach(i -> commit(List.of(put(i, 100)))));
+        cluster.world().runFor(Duration.ofSeconds(5));
+
+        List<ByteSlice> cuts =
+                regions().stream().skip(1).map(region -> region.region().range().start()).toList();
+        assertThat(cuts.stream().filter(cut -> cut.compareTo(key(200)) <= 0))
+                .hasSizeGreaterThan(2)
+                .isSubsetOf(starts);
+        assertThat(regions()).allMatch(region -> region.bytes() <= REGION_BYTES);
     }
 
     @Test

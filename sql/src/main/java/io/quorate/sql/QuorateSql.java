@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.memory.HeapBudget;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.MergePolicy;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RowPrograms;
@@ -28,6 +29,7 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.TableBoundaries;
+import io.quorate.sql.ddl.region.TableGroups;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.ddl.schema.DeadStorages;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -271,6 +273,11 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     /// Which regions may merge, as far as the tables are concerned.
     public MergePolicy mergePolicy() {
         return new TableBoundaries(() -> schemas.leases().current());
+    }
+
+    /// Which keys automatic splits are to keep in one region.
+    public KeyGroups keyGroups() {
+        return new TableGroups(() -> schemas.leases().current());
     }
 
     /// Whether an unfinished restore keeps SQL clients out, as far as this node knows. Asks no other node.

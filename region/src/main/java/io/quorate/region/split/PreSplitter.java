@@ -3,6 +3,7 @@ package io.quorate.region.split;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.Mutation;
@@ -33,18 +34,19 @@ public final class PreSplitter {
     private final RegionClient client;
     private final Predicate<List<ByteSlice>> split;
     private final long partBytes;
+    private final KeyGroups groups;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Guarded by `lock`, with their values.
-    private final Map<KeyRange, Load> loads = new HashMap<>();
-
-    private static final class Load {
-        private ByteSlice highest = ByteSlice.EMPTY;
-        private long bytes;
-    }
+    private final Map<KeyRange, Cutter> loads = new HashMap<>();
 
     /// @param split splits a region at ascending keys, and says whether it did
-    public PreSplitter(RegionClient client, Predicate<List<ByteSlice>> split, long regionBytesMax) {
+    public PreSplitter(
+            RegionClient client,
+            Predicate<List<ByteSlice>> split,
+            long regionBytesMax,
+            KeyGroups groups) {
+        this.groups = groups;
         this.client = client;
         this.split = split;
         this.partBytes = regionBytesMax / 2;
@@ -82,21 +84,26 @@ public final class PreSplitter {
             if (loads.size() > LOADS_MAX) {
                 loads.clear();
             }
-            Load load = loads.computeIfAbsent(region, _ -> new Load());
+            Cutter load = loads.computeIfAbsent(region, _ -> new Cutter(groups, partBytes));
             for (int at = from; at < mutations.size(); at++) {
                 Mutation mutation = mutations.get(at);
                 ByteSlice key = mutation.key();
                 if (!region.contains(key) || cuts.size() == KEYS_PER_SPLIT) {
                     return at;
                 }
-                if (mutation.kind() == LockKind.PUT && key.compareTo(load.highest) > 0) {
-                    if (load.bytes >= partBytes) {
-                        cuts.add(ByteSlice.wrap(key.toByteArray()));
-                        load.bytes = 0;
-                    }
+                ByteSlice highest = load.last();
+                if (mutation.kind() == LockKind.PUT
+                        && (highest == null || key.compareTo(highest) > 0)) {
                     // A copy: the key may be a view of a transaction's whole buffer.
-                    load.highest = ByteSlice.wrap(key.toByteArray());
-                    load.bytes += (long) key.length() + mutation.value().length() + VERSION_BYTES;
+                    ByteSlice cut =
+                            load.add(
+                                    ByteSlice.wrap(key.toByteArray()),
+                                    (long) key.length()
+                                            + mutation.value().length()
+                                            + VERSION_BYTES);
+                    if (cut != null) {
+                        cuts.add(cut);
+                    }
                 }
             }
             return mutations.size();

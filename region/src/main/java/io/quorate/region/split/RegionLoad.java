@@ -2,6 +2,7 @@ package io.quorate.region.split;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Clock;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionRequest;
@@ -105,7 +106,7 @@ public final class RegionLoad {
     ///
     /// @param nanos since the last call
     /// @param perSecondMax 0 for no limit
-    public @Nullable ByteSlice endRound(long nanos, long perSecondMax) {
+    public @Nullable ByteSlice endRound(long nanos, long perSecondMax, KeyGroups groups) {
         long total = requests.sum();
         perSecond = (long) ((total - counted) * 1e9 / Math.max(1, nanos));
         counted = total;
@@ -122,17 +123,19 @@ public final class RegionLoad {
         if (hotRounds.size() < HOT_ROUNDS) {
             return null;
         }
-        ByteSlice key = bestKey();
+        ByteSlice boundary = bestKey(groups);
+        ByteSlice key = boundary == null ? bestKey(KeyGroups.NONE) : boundary;
         hotRounds.clear();
         return key;
     }
 
-    private @Nullable ByteSlice bestKey() {
+    /// Among the starts of groups.
+    private @Nullable ByteSlice bestKey(KeyGroups groups) {
         List<Span> all = hotRounds.stream().flatMap(List::stream).toList();
         ByteSlice best = null;
         int bestSide = 0;
         for (Span candidate : all) {
-            ByteSlice key = candidate.first();
+            ByteSlice key = groups.startOf(candidate.first());
             int side = smallerSide(all, key);
             if (side > bestSide
                     && divides(all, key)

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.EngineSnapshot.Cursor;
+import io.quorate.region.api.KeyGroups;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
@@ -96,7 +97,7 @@ public final class RegionSize {
 
     /// Keys that cut the region into parts of half of `bytesMax`; none unless it is larger. Scans the region when
     /// it seems so, and after a scan in vain not before a quarter of `bytesMax` was written.
-    public List<ByteSlice> splitKeys(Supplier<KeyRange> region, long bytesMax) {
+    public List<ByteSlice> splitKeys(Supplier<KeyRange> region, long bytesMax, KeyGroups groups) {
         long removalsNow = removals.get();
         long writtenNow = written.get();
         KeyRange range = region.get();
@@ -110,7 +111,7 @@ public final class RegionSize {
             return List.of();
         }
         List<ByteSlice> keys = new ArrayList<>();
-        long bytes = scan(range, bytesMax / 2, keys);
+        long bytes = scan(range, bytesMax / 2, groups, keys);
         if (bytes > bytesMax && !keys.isEmpty()) {
             return keys;
         }
@@ -119,10 +120,9 @@ public final class RegionSize {
     }
 
     /// Adds a key after each `partBytes`, never among the versions of one key. Returns the bytes seen.
-    private long scan(KeyRange range, long partBytes, List<ByteSlice> keys) {
+    private long scan(KeyRange range, long partBytes, KeyGroups groups, List<ByteSlice> keys) {
         long total = 0;
-        long part = 0;
-        ByteSlice previous = ByteSlice.EMPTY;
+        Cutter cutter = new Cutter(groups, partBytes);
         try (EngineSnapshot snapshot = engine.snapshot();
                 Cursor records = snapshot.cursor(Family.WRITE, lower(range), upper(range));
                 Cursor values = snapshot.cursor(Family.DEFAULT, lower(range), upper(range))) {
@@ -136,23 +136,20 @@ public final class RegionSize {
                                 ? records
                                 : values;
                 ByteSlice key = next.key();
-                if (part >= partBytes
-                        && !VersionKey.userKey(key).equals(VersionKey.userKey(previous))) {
-                    keys.add(VersionKey.userKey(key));
-                    part = 0;
+                long bytes = (long) key.length() + next.value().length();
+                ByteSlice cut = cutter.add(VersionKey.userKey(key), bytes);
+                if (cut != null) {
+                    keys.add(cut);
                     if (keys.size() == KEYS_MAX) {
                         return total;
                     }
                 }
-                long bytes = (long) key.length() + next.value().length();
-                part += bytes;
                 total += bytes;
-                previous = key;
                 next.next();
                 Cancellation.step();
             }
         }
-        if (part < partBytes / 2 && keys.size() > 1) {
+        if (cutter.bytes() < partBytes / 2 && keys.size() > 1) {
             keys.removeLast();
         }
         return total;

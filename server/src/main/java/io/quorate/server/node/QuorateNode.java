@@ -163,6 +163,7 @@ public final class QuorateNode implements AutoCloseable {
         machine.network()
                 .serve(JoinService.JOIN, (_, request) -> JoinService.admit(registry, request));
         sql.start();
+        regions.keepTogether(sql.keyGroups());
         regions.startMerging(sql.mergePolicy());
         garbageCollection =
                 transactions.collectGarbage(
