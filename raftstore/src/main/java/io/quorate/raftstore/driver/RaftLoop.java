@@ -11,7 +11,9 @@ import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.GroupMessages;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -43,6 +45,9 @@ public final class RaftLoop {
 
     /// Those that want ticks.
     private final ArrayList<Replica> awake = new ArrayList<>();
+
+    /// Those that fell asleep with entries in their log. They are woken for each look at it.
+    private final Set<Replica> uncompacted = new LinkedHashSet<>();
 
     private final Mail outgoing = new Mail();
     private long ticks;
@@ -226,6 +231,7 @@ public final class RaftLoop {
         replicas.remove(replica.id());
         dirty.remove(replica);
         awake.remove(replica);
+        uncompacted.remove(replica);
         forgotten.accept(replica);
     }
 
@@ -253,7 +259,11 @@ public final class RaftLoop {
     private void tick() {
         ticks++;
         boolean look = ticks % TICKS_PER_LOOK_AT_LOG == 0;
-        awake.removeIf(Replica::fallAsleep);
+        awake.removeIf(this::fallAsleep);
+        if (look) {
+            uncompacted.forEach(this::touched);
+            uncompacted.clear();
+        }
         for (Replica replica : List.copyOf(awake)) {
             replica.tick(config.electionTicks());
             if (look) {
@@ -261,6 +271,14 @@ public final class RaftLoop {
             }
             touched(replica);
         }
+    }
+
+    private boolean fallAsleep(Replica replica) {
+        boolean isAsleep = replica.fallAsleep();
+        if (isAsleep && replica.hasLogToCompact()) {
+            uncompacted.add(replica);
+        }
+        return isAsleep;
     }
 
     private void touched(Replica replica) {

@@ -254,12 +254,16 @@ public final class Replica implements Comparable<Replica> {
         if (leftIndex > 0
                 || (raft.isQuiet()
                         && !snapshots.isInstalling()
-                        && compaction.isDone()
                         && !reads.isAsking()
                         && membership.isSettled())) {
             awake = false;
         }
         return !awake;
+    }
+
+    /// Whether a [#look] may yet shorten the log.
+    boolean hasLogToCompact() {
+        return leftIndex == 0 && !compaction.isDone();
     }
 
     /// What stores promise each other changed.
