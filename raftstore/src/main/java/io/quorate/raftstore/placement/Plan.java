@@ -21,6 +21,12 @@ final class Plan {
     /// Per node and round: a group takes no writes while its leader changes.
     private static final int TRANSFERS_MAX = 16;
 
+    /// A node that leads far more groups than the target, as after a restart or many splits, hands over cold ones
+    /// faster: one in so many of the difference, up to the second limit.
+    private static final int SURPLUS_SHARE = 8;
+
+    private static final int COLD_TRANSFERS_MAX = 256;
+
     /// A node receives replicas from so many leaders at their full rate.
     private static final int SENDERS_PER_RECEIVER = 3;
 
@@ -81,7 +87,9 @@ final class Plan {
     /// Does nothing if the leader's node has reached its limit.
     void transfer(PlannedGroup group, StoreTally target) {
         StoreTally source = group.leader;
-        if (source.transfers >= TRANSFERS_MAX) {
+        int surplus = group.report.load() < Balancer.HOT_LOAD ? source.leaders - target.leaders : 0;
+        if (source.transfers
+                >= Math.clamp(surplus / SURPLUS_SHARE, TRANSFERS_MAX, COLD_TRANSFERS_MAX)) {
             return;
         }
         source.transfers++;

@@ -69,6 +69,13 @@ class BalancerTest {
     }
 
     @Test
+    void aLargeSurplusOfLeadersMovesFasterUnlessItIsHot() {
+        assertThat(transfersInFirstRound(100, 0)).isEqualTo(16);
+        assertThat(transfersInFirstRound(3_000, 0)).isEqualTo(256);
+        assertThat(transfersInFirstRound(3_000, 100)).isEqualTo(16);
+    }
+
+    @Test
     void pinnedLeadersStay() {
         ModelCluster cluster = new ModelCluster(1);
         cluster.addNodes(5, 1);
@@ -99,6 +106,13 @@ class BalancerTest {
             System.out.println(operators + " operators in " + millis + " ms of CPU time");
             assertThat(operators).isGreaterThan(1_000);
         }
+    }
+
+    private static int transfersInFirstRound(int groups, long load) {
+        ModelCluster cluster = new ModelCluster(1);
+        cluster.addNodes(3, 1);
+        cluster.addGroups(groups, 3, load);
+        return Scheduler.plan(cluster.state()).size();
     }
 
     private static LongSummaryStatistics replicas(ModelCluster cluster) {
