@@ -92,8 +92,8 @@ final class StatementTable {
 
         // Guarded by this entry's monitor.
         private long planDueNanos;
-        private Timing planning = Timing.NONE;
-        private Timing execution = Timing.NONE;
+        private final Timing.Builder planning = new Timing.Builder();
+        private final Timing.Builder execution = new Timing.Builder();
         private long rows;
         private long errors;
 
@@ -108,13 +108,13 @@ final class StatementTable {
         synchronized boolean add(StatementRun run, long nowNanos) {
             usedNanos = nowNanos;
             if (run.planningNanos() >= 0) {
-                planning = planning.plus(Timing.ofNanos(run.planningNanos()));
+                planning.add(run.planningNanos());
             }
             if (run.hasFailed()) {
                 errors++;
                 return false;
             }
-            execution = execution.plus(Timing.ofNanos(run.executionNanos()));
+            execution.add(run.executionNanos());
             rows += run.rows();
             if (nowNanos - planDueNanos < 0 || run.sql().length() > PLANNED_SQL_CHARS_MAX) {
                 return false;
@@ -124,7 +124,8 @@ final class StatementTable {
         }
 
         synchronized StatementTotals totals() {
-            return new StatementTotals(key, query, plan, planning, execution, rows, errors);
+            return new StatementTotals(
+                    key, query, plan, planning.build(), execution.build(), rows, errors);
         }
     }
 }

@@ -4,11 +4,37 @@ package io.quorate.sql.monitor;
 ///
 /// @param squares the sum of the squared deviations from the mean
 public record Timing(long count, double total, double min, double max, double squares) {
-    static final Timing NONE = new Timing(0, 0, 0, 0, 0);
+    /// Collects durations in place, without allocating. Not thread-safe.
+    static final class Builder {
+        private long count;
+        private long totalNanos;
+        private long minNanos;
+        private long maxNanos;
 
-    static Timing ofNanos(long nanos) {
-        double millis = nanos / 1e6;
-        return new Timing(1, millis, millis, millis, 0);
+        /// Deviations are summed from the first duration, which keeps the variance precise.
+        private long firstNanos;
+
+        private double squaresFromFirst;
+
+        void add(long nanos) {
+            if (count++ == 0) {
+                firstNanos = nanos;
+                minNanos = nanos;
+            }
+            totalNanos += nanos;
+            minNanos = Math.min(minNanos, nanos);
+            maxNanos = Math.max(maxNanos, nanos);
+            double distance = (double) (nanos - firstNanos);
+            squaresFromFirst += distance * distance;
+        }
+
+        Timing build() {
+            double distances = (double) (totalNanos - count * firstNanos);
+            double squares =
+                    count == 0 ? 0 : Math.max(0, squaresFromFirst - distances * distances / count);
+            return new Timing(
+                    count, totalNanos / 1e6, minNanos / 1e6, maxNanos / 1e6, squares / 1e12);
+        }
     }
 
     public double mean() {

@@ -111,9 +111,13 @@ public final class TimedPortal implements QueryPortal {
 
     /// The number that ends a command tag, or 0.
     private static long rowsOf(String tag) {
-        return tag.isEmpty() || !Character.isDigit(tag.charAt(tag.length() - 1))
-                ? 0
-                : Long.parseLong(tag, tag.lastIndexOf(' ') + 1, tag.length(), 10);
+        long rows = 0;
+        long unit = 1;
+        for (int at = tag.length() - 1; at >= 0 && Character.isDigit(tag.charAt(at)); at--) {
+            rows += unit * (tag.charAt(at) - '0');
+            unit *= 10;
+        }
+        return rows;
     }
 
     private final class TimedSink implements CopyInSink {
