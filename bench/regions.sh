@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # What many regions cost, and whether a load spreads by itself. Nodes run in one process.
 #
-#   bench/regions.sh reads      point reads on 10 and on 10,000 regions, alternating: about 4 minutes
+#   bench/regions.sh reads      point reads on 10 and on 10,000 regions, alternating: about 7 minutes
 #   bench/regions.sh balance    pgbench -i -s 100 on four nodes, then replicas and leaders per node: about 10 minutes
+#   DATA=folder bench/regions.sh reads    keeps the two clusters there, and reuses them
 #
 # Needs Debian's postgresql-15 (with pgbench), python3 and Maven for the first build.
 set -euo pipefail
@@ -17,7 +18,7 @@ rows=100000
 
 start() { # name, flags; sets $port and $pid
   port=$(free_ports 4)
-  $quorate start --data "$work/$1" --pg-port "$port" "${@:2}" >"$work/$1.log" 2>&1 &
+  $quorate start --data "${DATA:-$work}/$1" --pg-port "$port" "${@:2}" >"$work/$1.log" 2>&1 &
   pid=$!
   started+=("$pid")
   until ask "$port" quorate "select 1" >/dev/null 2>&1; do
@@ -36,6 +37,14 @@ fill() { # port regions
   local step=$((rows / $2))
   seq "$((rows - step))" "-$step" "$step" | sed 's/.*/alter table t split at (&);/' |
     psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$1" -U quorate -d quorate
+}
+
+await_balance() { # port; until the nodes lead as many regions, to within a tenth plus 20
+  until ask "$1" quorate "show nodes" |
+    awk -F'|' '{least = NR == 1 || $7 < least ? $7 : least; most = $7 > most ? $7 : most; sum += $7; replicas = $6}
+      END {exit !(sum >= replicas - 1 && replicas > 1 && most - least <= 20 + most / 10)}'; do
+    sleep 2
+  done
 }
 
 read_for() { # port pid seconds; prints reads, CPU seconds and seconds
@@ -58,11 +67,12 @@ reads() {
   local sides=() side regions round
   for regions in 10 "$many"; do
     start "r$regions"
-    fill "$port" "$regions"
+    [ -n "$(ask "$port" quorate "select to_regclass('t')")" ] || fill "$port" "$regions"
+    await_balance "$port"
     read_for "$port" "$pid" "${WARM_UP_SECONDS:-20}" >/dev/null
     sides+=("$regions $port $pid")
   done
-  sleep "${SETTLE_SECONDS:-90}" # until the logs are compacted and the groups idle
+  sleep "${SETTLE_SECONDS:-60}" # until the logs are compacted
   for ((round = 0; round < rounds; round++)); do
     for side in "${sides[@]}"; do
       read -r regions port pid <<<"$side"
