@@ -129,8 +129,8 @@ final class InternalErrorTest {
     @Test
     void failedBatchOfABulkLoadIsNotAcknowledged() throws Exception {
         failsAlone(
-                "commit-piece",
-                "PercolatorTransaction",
+                "load-page",
+                "RegionLoader",
                 () ->
                         client.copy(
                                 "CREATE TABLE lost (id int PRIMARY KEY); COPY lost FROM STDIN",
