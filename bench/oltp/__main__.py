@@ -20,6 +20,9 @@ from report import Record, Report
 from scenarios import Figure
 from servers import Failure, System
 
+WARM_UP_STEP_SECONDS = 8
+WARM_COMPILER_CORES = 0.15
+
 RATES: dict[str, Callable[[System, int], Sample]] = {
     **{name: partial(clients.sysbench, name) for name in settings.STANDARD},
     "tpcb-like": clients.tpcb,
@@ -77,13 +80,24 @@ def rounds(workload: str, systems: list[System]) -> Iterator[tuple[System, list[
         scenario, count = SCENARIOS[workload]
         yield from ((system, scenario(system, n)) for n in range(count) for system in systems)
         return
-    for system in reversed(systems) if settings.WARM_UP_SECONDS else []:
-        # PostgreSQL has only its caches to fill.
-        seconds = settings.WARM_UP_SECONDS if system.is_quorate else min(settings.WARM_UP_SECONDS, settings.SECONDS)
-        RATES[workload](system, seconds)
+    for system in reversed(systems):
+        yield system, [Figure("warm-up s", warm_up(workload, system), "not compared")]
     for _ in range(settings.ROUNDS):
         for system in systems:
             yield system, figures_of(RATES[workload](system, settings.SECONDS))
+
+
+def warm_up(workload: str, system: System) -> int:
+    """Runs the workload until the JIT is nearly idle, which for PostgreSQL is at once. Returns the seconds."""
+    seconds = 0
+    while seconds < settings.WARM_UP_SECONDS:
+        step = min(WARM_UP_STEP_SECONDS, settings.WARM_UP_SECONDS - seconds) if system.is_quorate else settings.SECONDS
+        before = system.compiler_seconds()
+        RATES[workload](system, step)
+        seconds += step
+        if system.compiler_seconds() - before < WARM_COMPILER_CORES * step:
+            break
+    return seconds
 
 
 def figures_of(sample: Sample) -> list[Figure]:

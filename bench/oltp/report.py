@@ -50,7 +50,8 @@ class Report:
     def _method(self) -> str:
         sizes = "".join(f" {dataset.name}: {dataset.size}." for dataset in datasets.NEEDED)
         return (f"{len(os.sched_getaffinity(0))} cores. Medians of {settings.ROUNDS} rounds of {settings.SECONDS} s "
-                f"after {settings.WARM_UP_SECONDS} s of warm-up. {settings.CLIENTS} clients "
+                f"after a warm-up until the JIT is nearly idle, of at most {settings.WARM_UP_SECONDS} s. "
+                f"{settings.CLIENTS} clients "
                 f"({settings.TPCC_CLIENTS} for tpcc-like, which is not a TPC result).{sizes} "
                 "A ratio above 1 means that Quorate is faster.")
 
@@ -82,7 +83,7 @@ class Report:
         return [row]
 
     def _costs(self, workloads: list[str]) -> str:
-        medians = ("p99 ms", "CPU µs", "calls", "messages", "fsyncs")
+        medians = ("p99 ms", "CPU µs", "calls", "messages", "fsyncs", "warm-up s")
         head = ["", "System"]
         for topology in self._topologies:
             head += [f"{topology.capitalize()}: {medians[0]}", *medians[1:], "retries", "other load"]

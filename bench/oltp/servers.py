@@ -71,6 +71,17 @@ class System:
         pages = sum(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
         return pages * os.sysconf("SC_PAGE_SIZE")
 
+    def compiler_seconds(self) -> float:
+        """The CPU time of the JIT's threads so far."""
+        ticks = 0
+        for stat in (path for pid in self.pids for path in Path(f"/proc/{pid}/task").glob("*/stat")):
+            try:
+                name, _, rest = stat.read_text().rpartition(")")
+            except (FileNotFoundError, ProcessLookupError):
+                continue
+            ticks += sum(map(int, rest.split()[11:13])) if "CompilerThre" in name else 0
+        return ticks / TICKS_PER_SECOND
+
     def counters(self) -> dict[str, int]:
         """Summed over the nodes. A build that lacks a counter has no entry for it."""
         sums: dict[str, int] = {}

@@ -28,7 +28,7 @@ WORKLOADS = [name for name in ALL if name in _chosen]
 LOAD = _one_of("LOAD", os.environ.get("LOAD") or "missing", ("missing", "always", "never"))
 ROUNDS = _number("ROUNDS", 3)
 SECONDS = _number("SECONDS_PER_RUN", 5)
-WARM_UP_SECONDS = _number("WARM_UP_SECONDS", 15, least=0)
+WARM_UP_SECONDS = _number("WARM_UP_SECONDS", 120, least=0)
 CLIENTS = _number("CLIENTS", 12)
 TABLES = _number("TABLES", 4)
 TABLE_ROWS = _number("TABLE_ROWS", 100_000, least=100)
