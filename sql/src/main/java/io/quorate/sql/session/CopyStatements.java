@@ -88,7 +88,7 @@ final class CopyStatements {
         }
         services.schemas().refresh();
         boolean isAlone = session.takeSyncExpected() && transactions.isFresh();
-        while (true) {
+        for (boolean isFirstTry = true; ; isFirstTry = false) {
             Schema schema = transactions.schema();
             Relation named = relation(source.name(), schema);
             TableDescriptor table = table(named);
@@ -110,7 +110,7 @@ final class CopyStatements {
                         isAlone
                                 ? transactions.forLoad(schema, table)
                                 : transactions.forStatement(schema);
-                if (transactions.guard().admit(schema, plan.physical(), transaction)) {
+                if (transactions.guard().admit(schema, plan.physical(), transaction, isFirstTry)) {
                     return new UtilityResult.CopyIn(
                             new Loader(
                                     table,
@@ -135,7 +135,7 @@ final class CopyStatements {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
         }
-        while (true) {
+        for (boolean isFirstTry = true; ; isFirstTry = false) {
             Statement query =
                     switch (copy.source()) {
                         case UtilityStatement.CopySource.Rows rows -> rows.statement();
@@ -157,7 +157,7 @@ final class CopyStatements {
             if (transactions.lockTables(plan.physical())
                     && transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction = transactions.forStatement(schema);
-                if (transactions.guard().admit(schema, plan.physical(), transaction)) {
+                if (transactions.guard().admit(schema, plan.physical(), transaction, isFirstTry)) {
                     return new UtilityResult.CopyOut(
                             new Unloader(plan, options, schema, transaction));
                 }

@@ -241,10 +241,12 @@ final class RowPortal implements QueryPortal {
 
     /// Begins a statement in the session's transaction, with a plan that is valid at its snapshot.
     private Admitted admitInTransaction() {
-        while (true) {
+        for (boolean isFirstTry = true; ; isFirstTry = false) {
             Schema schema = unblockedSchema();
             Transaction transaction = transactions.forStatement(schema);
-            if (transactions.guard().admit(schema, planFor(schema).physical(), transaction)) {
+            if (transactions
+                    .guard()
+                    .admit(schema, planFor(schema).physical(), transaction, isFirstTry)) {
                 return new Admitted(schema, transaction);
             }
             Cancellation.check();
@@ -269,7 +271,7 @@ final class RowPortal implements QueryPortal {
             try {
                 // Every commit needs this timestamp; drawn now, it also validates the lease.
                 transaction.readTimestamp();
-                if (!guard.admit(schema, ready.physical(), transaction)) {
+                if (!guard.admit(schema, ready.physical(), transaction, attempt == 0)) {
                     throw SchemaPin.schemaChanged();
                 }
                 calls.beginStatement(schema, transaction);

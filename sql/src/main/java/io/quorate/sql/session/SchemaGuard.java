@@ -77,10 +77,18 @@ final class SchemaGuard {
     }
 
     /// Whether the plan is valid at the statement's snapshot. If so, the tables it writes are pinned.
-    boolean admit(Schema bound, PhysicalPlan plan, Transaction transaction) {
+    ///
+    /// @param isFirstTry whether to refuse any outdated schema. A node that was cut off learns only now of revoked privileges
+    ///     or replaced views. A second try is bound after the statement began, so a stream of changes cannot starve it
+    boolean admit(Schema bound, PhysicalPlan plan, Transaction transaction, boolean isFirstTry) {
         List<TableDescriptor> changed = lockedBy(plan);
         changed.forEach(transactions.temporary()::wrote);
-        return admit(bound, plan.access().scanned(), changed, transaction);
+        return admit(bound, plan.access().scanned(), changed, transaction)
+                && !(isFirstTry && isOutdated(bound));
+    }
+
+    private boolean isOutdated(Schema bound) {
+        return !transactions.changesSchema() && bound.catalog().version() < catalog().version();
     }
 
     /// The catalog that a query may rely on if it reads without a snapshot; null where it needs one. The read counts only if

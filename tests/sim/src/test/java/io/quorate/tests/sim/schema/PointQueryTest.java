@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.tso.oracle.TimestampAllocator;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements that address one row by its key, and do without a snapshot.
 class PointQueryTest {
@@ -97,20 +100,26 @@ class PointQueryTest {
     }
 
     /// The reader's node still reaches the row, and by its own clock its schema lease has seconds left.
-    @Test
-    void aLeaseThatEndsByAJumpOfTheOraclesTimeIsNotReliedOn() {
-        writer.run("CREATE ROLE guest; GRANT SELECT ON t TO guest");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                READ,
+                "SELECT sum(v) FROM t",
+                "BEGIN ISOLATION LEVEL REPEATABLE READ; " + READ,
+                "UPDATE t SET v = 0 WHERE id = 1"
+            })
+    void aLeaseThatEndsByAJumpOfTheOraclesTimeIsNotReliedOn(String script) {
+        writer.run("CREATE ROLE guest; GRANT ALL ON t TO guest");
         assertThat(reader.query("SET ROLE guest; " + READ)).isEqualTo("0");
         cluster.world.network().cut(new NodeId(oracle), new NodeId(node(2)));
         cluster.world.network().cut(new NodeId(node(2)), new NodeId(oracle));
-        cluster.machine(oracle).clock().jumpMillis(60_000);
+        cluster.machine(oracle).clock().jumpMillis(TimestampAllocator.JUMP_MILLIS_MAX - 1_000);
         assertThat(
                         cluster.within(
-                                Duration.ofMillis(700),
-                                writer.start("REVOKE SELECT ON t FROM guest")))
+                                Duration.ofMillis(700), writer.start("REVOKE ALL ON t FROM guest")))
                 .isEmpty();
 
-        Promise<String> answer = reader.start(READ);
+        Promise<String> answer = reader.start(script);
         cluster.world.runFor(Duration.ofSeconds(1));
         cluster.world.network().heal();
         assertThat(cluster.promptly(answer)).isEqualTo("ERROR 42501");
