@@ -140,6 +140,8 @@ class CommitModesTest {
             world.run(() -> {
                 Gateway gateway = world.gateway();
                 Session session = gateway.begin(options(mode), change(mode, "1"));
+                // Row locks are answered before their entries are on disk.
+                world.sleep(10);
                 List<RegionRequest> sent = new ArrayList<>();
                 gateway.tap =
                         (request, onward) -> {

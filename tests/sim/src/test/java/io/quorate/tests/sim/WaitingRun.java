@@ -50,6 +50,7 @@ final class WaitingRun {
                 "SELECT count(*) FROM t a JOIN t b USING (v)"),
         LOCKING(NO_MAJORITY, SNAPSHOT, UPDATE),
         PREWRITE(NO_MAJORITY, "BEGIN; " + UPDATE_ALL, "COMMIT"),
+        LEASE_OF_TABLE_LOCKS(NO_MAJORITY, "BEGIN; " + UPDATE_ALL, "COMMIT"),
         SEQUENCE(NO_MAJORITY, SNAPSHOT, "SELECT nextval('s')"),
         SCHEMA_CHANGE(NO_MAJORITY, ALTER, INDEX),
         STATISTICS(NO_MAJORITY, "", "ANALYZE t"),
@@ -177,13 +178,13 @@ final class WaitingRun {
         Client waiter = new Client();
         Client bystander = new Client(waiter.node);
         waiter.run(wait.before);
-        boolean isCutOff = wait.other.equals(NO_MAJORITY);
-        if (isCutOff) {
-            cutOff(waiter.node.id());
-        }
 
         Duration patience = Duration.ofMillis(random.between(1, 3_000));
         waiter.run(byTimeout ? "SET statement_timeout = " + patience.toMillis() : "");
+        boolean isCutOff = wait.other.equals(NO_MAJORITY);
+        if (isCutOff) {
+            cutOff(waiter.node.id(), wait);
+        }
         Promise<String> end = waiter.start(wait.statement);
         // It shares requests to the oracle with the other, and must not share its fate.
         Promise<String> read = bystander.start("SELECT v FROM t WHERE id = 5");
@@ -204,11 +205,11 @@ final class WaitingRun {
         expect(waiter.start(INDEX), CLEARING_MAX, "[]");
     }
 
-    /// For so long that it has no lease left.
-    private void cutOff(NodeId node) {
+    /// For so long that it leads nothing. Before a prewrite, the lease of its table locks is still trusted.
+    private void cutOff(NodeId node, Wait wait) {
         List<NodeId> others = Cluster.NODES.stream().filter(each -> !each.equals(node)).toList();
         world.network().partition(List.of(node), others);
-        world.runFor(Duration.ofSeconds(2));
+        world.runFor(Duration.ofMillis(wait == Wait.PREWRITE ? 1_400 : 2_000));
     }
 
     private void expect(Promise<String> end, Duration most, String outcome) {
