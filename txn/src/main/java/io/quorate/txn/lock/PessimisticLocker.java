@@ -123,6 +123,9 @@ public final class PessimisticLocker {
         /// and not tell.
         final Set<ByteSlice> maybeAhead = new HashSet<>();
 
+        /// Keys without a row. A request for their newest version would neither wait nor lock.
+        final Set<ByteSlice> absent = new HashSet<>();
+
         final Backoff backoff =
                 new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
 
@@ -174,6 +177,7 @@ public final class PessimisticLocker {
         private boolean keepsTurn(Part part) {
             return (part.waitMillis() > 0 || maybeAhead.contains(part.keys().getFirst()))
                     && part.keys().size() == 1
+                    && !absent.contains(part.keys().getFirst())
                     && request.rerunHelps()
                     && !request.newest()
                     && request.upgraded() == null
@@ -217,7 +221,7 @@ public final class PessimisticLocker {
                             "a reply has the values of the first keys");
                     if (keepsTurn(part) && locked.values().getFirst() == null) {
                         // A key without a row was not locked.
-                        maybeAhead.remove(part.keys().getFirst());
+                        absent.add(part.keys().getFirst());
                         open.addFirst(new Part(part.keys(), 0, part.unanswered()));
                         return;
                     }

@@ -11,6 +11,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
@@ -109,6 +110,30 @@ class HandOverTest {
             world.sleep(10);
 
             assertThat(waiters).map(Promise::peek).containsOnly("ok");
+        });
+    }
+
+    @Test
+    void aWaiterForAKeyWithoutARowSleepsUntilItsTurn() {
+        ByteSlice missing = key("a5");
+        withHolder((world, gateway, holder) -> {
+            holder.run(lock(missing));
+            List<RegionRequest> sent = new ArrayList<>();
+            gateway.tap =
+                    (request, send) -> {
+                        sent.add(request);
+                        return send.apply(request);
+                    };
+            Promise<Object> waiter = gateway.begin(LOCKING, _ -> {}).start(lock(missing));
+            world.sleep(100);
+            assertThat(waiter.peek()).isNull();
+            assertThat(sent)
+                    .filteredOn(RegionRequest.PessimisticLock.class::isInstance)
+                    .hasSizeBetween(2, 8);
+
+            holder.run(Transaction::rollback);
+            world.sleep(10);
+            assertThat(waiter.peek()).isEqualTo("ok");
         });
     }
 
