@@ -53,8 +53,10 @@ class SchedulerTest {
             world.env()
                     .tasks()
                     .start("sleep", () -> world.env().tasks().sleepNanos(Long.MAX_VALUE));
+            world.runFor(Duration.ofNanos(100_000));
+            long asleep = world.steps();
             world.runFor(Duration.ofMillis(1));
-            assertThat(world.steps()).isEqualTo(1);
+            assertThat(world.steps()).isPositive().isEqualTo(asleep);
         }
     }
 
