@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the ranges of an access path, in the direction that gives the required order.
 record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator {
+    /// The fraction of an ordered scan that its filter is assumed to reject before any row passes. Filters often correlate
+    /// with the order, as finished jobs do with their ids, and statistics do not show that.
+    private static final double REJECTED_FIRST = 0.01;
+
     /// The entries that a path reads for one set of operands.
     ///
     /// @param firstSlot where the table's columns begin in the row that the path's conjuncts read
@@ -42,6 +46,9 @@ record IndexScan(LogicalScan scan, AccessPath path) implements PhysicalOperator 
         }
         // A union collects all row keys before it returns the first row.
         double fraction = path.isUnion() ? 1 : required.fraction();
+        if (required.isOrdered() && !path.rest().isEmpty()) {
+            fraction += (1 - fraction) * REJECTED_FIRST;
+        }
         TableRead read = scan.read();
         return CostModel.indexScan(
                 read.requireTable(),
