@@ -90,6 +90,18 @@ class DeadSpansTest {
     }
 
     @Test
+    void rowsCachedAroundASpanDoNotServeAReaderFromBeforeTheDeletion() {
+        Replica replica = new Replica(new MemoryEngine(new MemoryStorage()));
+        replica.write(replica.versions(0, 200, Kind.PUT));
+        Timestamp before = replica.now();
+        replica.write(replica.versions(0, 100, Kind.DELETE));
+        assertThat(replica.first(replica.now(), false)).isEqualTo(key(100));
+
+        assertThat(replica.fed(replica.now())).hasSize(100);
+        assertThat(replica.fed(before)).hasSize(200);
+    }
+
+    @Test
     void aScanAfterADeletionSparesTheFirstQueryItsSteps() {
         Replica replica = new Replica(new MemoryEngine(new MemoryStorage()));
         replica.write(replica.versions(0, 9_000, Kind.PUT));
@@ -280,6 +292,19 @@ class DeadSpansTest {
                         .rows()
                         .getFirst()
                         .key();
+            }
+        }
+
+        /// The rows that a program gets, which it may cache.
+        List<KeyValue> fed(Timestamp read) {
+            KeyRange table = KeyRange.prefix(ByteSlice.utf8("1"));
+            try (KnownRows.Look look = known.look();
+                    DeadSpans.Reader reader = known.dead().register(deadKeys);
+                    EngineSnapshot snapshot = engine.snapshot()) {
+                Collecting run = new Collecting();
+                ReadView view = new ReadView(read, List.of());
+                ProgramFeed.run(reader.over(snapshot), table, 1 << 20, view, run, () -> true, look);
+                return run.rows;
             }
         }
 
