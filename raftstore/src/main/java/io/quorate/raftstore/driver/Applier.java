@@ -14,7 +14,9 @@ import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A thread that calls the state machines of its groups, in the order in which it was told to.
@@ -113,17 +115,15 @@ public final class Applier {
     /// Does what stands at `place`, together with what can be joined to it; returns what is next.
     private int handle(List<Work> arrived, int place) {
         switch (arrived.get(place)) {
-            case Work.Apply first -> {
-                List<Work.Apply> joined = new ArrayList<>();
-                joined.add(first);
-                int next = place + 1;
-                while (next < arrived.size()
-                        && arrived.get(next) instanceof Work.Apply more
-                        && more.replica() == first.replica()) {
-                    joined.add(more);
+            case Work.Apply _ -> {
+                // Groups are independent, so each gets one call however their entries alternate.
+                Map<Replica, List<Work.Apply>> joined = new LinkedHashMap<>();
+                int next = place;
+                while (next < arrived.size() && arrived.get(next) instanceof Work.Apply more) {
+                    joined.computeIfAbsent(more.replica(), _ -> new ArrayList<>()).add(more);
                     next++;
                 }
-                apply(first.replica(), joined);
+                joined.forEach(this::apply);
                 return next;
             }
             case Work.ChangeRole change ->

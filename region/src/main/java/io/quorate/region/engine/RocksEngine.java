@@ -51,6 +51,9 @@ import org.rocksdb.WriteOptions;
 public final class RocksEngine implements StorageEngine {
     private static final int BLOOM_BITS = 10;
 
+    /// Most keys have no lock, and the memtable is full of removed ones.
+    private static final double MEMTABLE_BLOOM_RATIO = 0.005;
+
     /// Four times what RocksDB takes by itself: scans cost a seventh less, and searches no more.
     private static final int BLOCK_BYTES = 16 << 10;
 
@@ -477,6 +480,8 @@ public final class RocksEngine implements StorageEngine {
                 "bottommost_file_compaction_delay",
                 String.valueOf(isIngested ? REWRITE_DELAY_SECONDS : 0));
         return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
+                .setMemtableWholeKeyFiltering(family == Family.LOCK)
+                .setMemtablePrefixBloomSizeRatio(family == Family.LOCK ? MEMTABLE_BLOOM_RATIO : 0)
                 .setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }
