@@ -15,8 +15,10 @@ import io.quorate.raftstore.snapshot.SnapshotFiles;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A thread that calls the state machines of its groups, in the order in which it was told to.
@@ -25,7 +27,7 @@ public final class Applier {
     private static final long IDLE_NANOS = 3_600_000_000_000L;
 
     /// How long entries may lie that nobody waits for.
-    private static final long UNHURRIED_NANOS = 5_000_000;
+    private static final long UNHURRIED_NANOS = 20_000_000;
 
     private final Env env;
     private final SnapshotFiles files;
@@ -33,6 +35,13 @@ public final class Applier {
     private final Mailbox<Work> mailbox = new Mailbox<>();
     private final List<Promise<Boolean>> aside = new ArrayList<>();
     private boolean stopping;
+
+    /// Entries that have arrived and are not applied yet. Groups are independent, so each gets one call however their
+    /// entries alternate.
+    private final Map<Replica, List<Work.Apply>> pending = new LinkedHashMap<>();
+
+    /// The groups in `pending` for whose entries somebody waits.
+    private final Set<Replica> urgent = new LinkedHashSet<>();
 
     public sealed interface Work {
         /// Committed entries.
@@ -45,6 +54,8 @@ public final class Applier {
                 List<@Nullable Promise<ProposeResult>> promises,
                 boolean awaited)
                 implements Work {}
+
+        record Unhurried(Apply apply) implements Work {}
 
         record ChangeRole(Replica replica, Role role) implements Work {}
 
@@ -84,10 +95,10 @@ public final class Applier {
         mailbox.post(work);
     }
 
-    /// For entries that nobody waits for, as on a follower: while they keep coming, those of some milliseconds are
-    /// applied together, with one waking up and one write. Whatever is [posted][#post] takes them along at once.
+    /// For entries that nobody waits for, as on a follower: while they keep coming, those of some milliseconds are applied
+    /// together. Awaited entries of their group, and work of any other kind, take them along at once.
     void postUnhurried(Work.Apply work) {
-        mailbox.postWithin(UNHURRIED_NANOS, work);
+        mailbox.postWithin(UNHURRIED_NANOS, new Work.Unhurried(work));
     }
 
     /// Ends the thread after everything posted before is done.
@@ -97,13 +108,20 @@ public final class Applier {
 
     private void run() {
         List<Work> arrived = new ArrayList<>();
+        long dueNanos = env.clock().nanos();
+        boolean isBusy = false;
         try {
             while (!stopping) {
-                boolean mayGoOn = !arrived.isEmpty() && arrived.getLast() instanceof Work.Apply;
+                long waitNanos = isBusy ? Math.max(0, dueNanos - env.clock().nanos()) : IDLE_NANOS;
                 arrived.clear();
-                mailbox.drain(env, arrived, TASKS_MAX, mayGoOn ? UNHURRIED_NANOS : IDLE_NANOS);
-                for (int place = 0; place < arrived.size(); ) {
-                    place = handle(arrived, place);
+                mailbox.drain(env, arrived, TASKS_MAX, waitNanos);
+                arrived.forEach(this::handle);
+                applyUrgent();
+                long now = env.clock().nanos();
+                if (now - dueNanos >= 0) {
+                    isBusy = !pending.isEmpty();
+                    dueNanos = isBusy ? now + UNHURRIED_NANOS : now;
+                    applyPending();
                 }
             }
         } catch (RuntimeException | Error e) {
@@ -112,20 +130,16 @@ public final class Applier {
         aside.forEach(Promise::await);
     }
 
-    /// Does what stands at `place`, together with what can be joined to it; returns what is next.
-    private int handle(List<Work> arrived, int place) {
-        switch (arrived.get(place)) {
-            case Work.Apply _ -> {
-                // Groups are independent, so each gets one call however their entries alternate.
-                Map<Replica, List<Work.Apply>> joined = new LinkedHashMap<>();
-                int next = place;
-                while (next < arrived.size() && arrived.get(next) instanceof Work.Apply more) {
-                    joined.computeIfAbsent(more.replica(), _ -> new ArrayList<>()).add(more);
-                    next++;
-                }
-                joined.forEach(this::apply);
-                return next;
+    private void handle(Work work) {
+        if (!(work instanceof Work.Apply || work instanceof Work.Unhurried)) {
+            applyPending();
+        }
+        switch (work) {
+            case Work.Apply apply -> {
+                addPending(apply);
+                urgent.add(apply.replica());
             }
+            case Work.Unhurried(Work.Apply apply) -> addPending(apply);
             case Work.ChangeRole change ->
                     change.replica().stateMachine().roleChanged(change.role());
             case Work.AskDurable ask -> report(ask.replica());
@@ -147,7 +161,23 @@ public final class Applier {
             case Work.Probed(Probe probe) -> probe.pass();
             case Work.Stop _ -> stopping = true;
         }
-        return place + 1;
+    }
+
+    private void addPending(Work.Apply work) {
+        pending.computeIfAbsent(work.replica(), _ -> new ArrayList<>()).add(work);
+    }
+
+    private void applyUrgent() {
+        for (Replica replica : urgent) {
+            apply(replica, Check.present(pending.remove(replica), "an urgent group has entries"));
+        }
+        urgent.clear();
+    }
+
+    private void applyPending() {
+        applyUrgent();
+        pending.forEach(this::apply);
+        pending.clear();
     }
 
     private void apply(Replica replica, List<Work.Apply> tasks) {
