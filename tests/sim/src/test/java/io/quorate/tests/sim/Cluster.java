@@ -41,6 +41,7 @@ import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TxnFaults;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,8 @@ public final class Cluster {
 
     /// The first groups, and those that splits made.
     private static final long GROUPS_TOLD = 16_500;
+
+    private static final long FIRST_ALLOCATED_ID = 16_384;
 
     private static final long REQUEST_TIMEOUT_NANOS = 5_000_000_000L;
     private static final long SPARE_POLL_NANOS = 100_000_000L;
@@ -263,7 +266,21 @@ public final class Cluster {
     boolean isWhole() {
         return isOpen()
                 && nodes.values().stream().map(Cluster::votes).distinct().count() == 1
-                && nodes.values().stream().allMatch(node -> votes(node) > 1);
+                && nodes.values().stream().allMatch(node -> votes(node) > 1)
+                // The counts also agree if one node is early with a split and late with a rebuild.
+                && nodes.values().stream().map(Cluster::splitOffGroups).distinct().count() == 1;
+    }
+
+    /// Those of the regions made by splits that the node has a replica of, each with its voters.
+    private static Map<GroupId, List<NodeId>> splitOffGroups(Node node) {
+        Map<GroupId, List<NodeId>> groups = new HashMap<>();
+        for (long id = FIRST_ALLOCATED_ID; id < 2 * FIRST_ALLOCATED_ID; id++) {
+            RaftGroup replica = node.raft().group(new GroupId(id));
+            if (replica != null) {
+                groups.put(new GroupId(id), replica.status().members().voters());
+            }
+        }
+        return groups;
     }
 
     /// In how many groups each node votes, and the first ones as it sees them.
