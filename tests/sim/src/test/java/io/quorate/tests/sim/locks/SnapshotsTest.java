@@ -139,7 +139,8 @@ class SnapshotsTest {
     private boolean seesItsOwnCommit() {
         String written = writer.ask("UPDATE t SET v = v + 1 WHERE id = 2 RETURNING v");
         assertThat(written).containsOnlyDigits();
-        return writer.ask("SELECT v FROM t WHERE id = 2").equals(written);
+        // A read by key would take the newest version, not a snapshot.
+        return writer.ask("SELECT v FROM t WHERE id > 1 AND id < 3").equals(written);
     }
 
     @Test
