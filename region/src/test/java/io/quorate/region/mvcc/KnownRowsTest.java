@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whoever recalls rows gets those that he would have read.
 class KnownRowsTest {
-    private static final int SEEDS = 15;
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 4;
     private static final int STEPS = 300;
     private static final int KEYS = 3_000;
     private static final int KEYS_MIN = 100;
