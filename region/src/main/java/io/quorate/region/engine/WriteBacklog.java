@@ -21,6 +21,10 @@ record WriteBacklog(long memoryBytes) {
     ColumnFamilyOptions limit(ColumnFamilyOptions options) {
         return options.setWriteBufferSize(memtableBytes())
                 .setMaxWriteBufferNumber(6)
+                // Each compaction of level 0 rewrites the base level, so that is kept about as
+                // small.
+                .setMaxBytesForLevelBase(MEMTABLE_BYTES_MAX)
+                .setTargetFileSizeBase(MEMTABLE_BYTES_MAX / 2)
                 .setLevel0SlowdownWritesTrigger(4 * LEVEL0_FILES_FULL)
                 .setLevel0StopWritesTrigger(5 * LEVEL0_FILES_FULL)
                 .setSoftPendingCompactionBytesLimit(4 * PENDING_BYTES_FULL)
