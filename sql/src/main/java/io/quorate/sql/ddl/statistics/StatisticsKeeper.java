@@ -130,7 +130,8 @@ public final class StatisticsKeeper {
 
     private void run() {
         while (true) {
-            Cancellation.sleep(env, LOOK_NANOS);
+            // Nodes that started together would otherwise all analyze the same table at once.
+            Cancellation.sleep(env, (long) (LOOK_NANOS * (1 - env.random().nextDouble() / 2)));
             if (stopping.isCancelled()) {
                 return;
             }
