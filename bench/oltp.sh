@@ -2,7 +2,7 @@
 # Standard OLTP workloads on Quorate, in one process and in three, each alternating with PostgreSQL with two
 # synchronous standbys. Prints Markdown, with progress on stderr, and fails if a statement or a check of the data does.
 #
-#   bench/oltp.sh          measures; about 25 minutes by default
+#   bench/oltp.sh          measures; about 35 minutes by default
 #   bench/oltp.sh serve    starts the servers of the first topology, prints their ports, and waits for Ctrl-C
 #
 # WORKLOADS, by default the first seven:
@@ -14,7 +14,7 @@
 #   churn        a job queue and a hot counter, half of the clients each: the last minute against the second
 #   load         `pgbench -i`, and Quorate's resident memory, which includes what earlier workloads left
 #
-#   TOPOLOGIES="one three"    POSTGRES=yes    ROUNDS=3    SECONDS_PER_RUN=5    WARM_UP_SECONDS=120 (at most, each)
+#   TOPOLOGIES="one three"    POSTGRES=yes    ROUNDS=5    SECONDS_PER_RUN=5    WARM_UP_SECONDS=120 (at most, each)
 #   CLIENTS=12    TABLES=4    TABLE_ROWS=100000    SCALE=10    TPCC_CLIENTS=8    WAREHOUSES=2    TPCC_SHRINK=1
 #   BANK_MODE=both (on Quorate)    CHURN_MINUTES=15    MINUTE_SECONDS=60    LOAD_SCALE=100
 #

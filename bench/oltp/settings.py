@@ -26,7 +26,7 @@ _chosen = [_one_of("WORKLOADS", word, ALL) for word in os.environ.get("WORKLOADS
 # Always in this order: the workloads that only read come before those that change their tables.
 WORKLOADS = [name for name in ALL if name in _chosen]
 LOAD = _one_of("LOAD", os.environ.get("LOAD") or "missing", ("missing", "always", "never"))
-ROUNDS = _number("ROUNDS", 3)
+ROUNDS = _number("ROUNDS", 5)
 SECONDS = _number("SECONDS_PER_RUN", 5)
 WARM_UP_SECONDS = _number("WARM_UP_SECONDS", 120, least=0)
 CLIENTS = _number("CLIENTS", 12)
