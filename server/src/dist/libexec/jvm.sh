@@ -42,12 +42,16 @@ configure_jvm() {
   # sampling for leaks would wrap buffers and record stack traces.
   jvm+=(-XX:Tier3BackEdgeThreshold=5000 -XX:+UseCompactObjectHeaders -Dio.netty.leakDetection.level=disabled)
 
-  # Page faults lengthen GC pauses: use huge pages where Linux has them, and pre-touch a heap of fixed size.
+  # Huge pages save page faults and TLB misses, in the heap and in RocksDB's memory (with glibc 2.35 or later). The
+  # user's tunables come last and win.
   if [ -e /sys/kernel/mm/transparent_hugepage/enabled ]; then
     jvm+=(-XX:+UseTransparentHugePages -Xlog:pagesize=off)
+    export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
   fi
+
+  # Page faults lengthen GC pauses, so a heap of fixed size is pre-touched.
   if [ -z "${QUORATE_HEAP:-}" ]; then
-    jvm+=(-Xms256m -Xmx2g)
+    jvm+=(-Xmx2g)
   elif [[ $QUORATE_HEAP =~ ^[0-9]+[kKmMgGtT]?$ ]]; then
     jvm+=(-Xms"$QUORATE_HEAP" -Xmx"$QUORATE_HEAP" -XX:+AlwaysPreTouch)
   elif [[ $QUORATE_HEAP =~ ^[1-9][0-9]?%$ ]]; then
@@ -64,6 +68,9 @@ configure_jvm() {
       jvm+=(-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational -XX:+UnlockExperimentalVMOptions
         -XX:ShenandoahMinFreeThreshold=45 -XX:ShenandoahControlIntervalMin=10 -XX:ShenandoahControlIntervalMax=20
         -XX:InlineSmallCode=1000 -XX:FreqInlineSize=150)
+      # It asks for huge pages only for the initial heap, so that is all of it; a page becomes resident when first used.
+      # Unlike -Xms, the percentage follows a smaller -Xmx.
+      jvm+=(-XX:InitialRAMPercentage=100 -XX:-ShenandoahUncommit)
       ;;
     parallel) jvm+=(-XX:+UseParallelGC) ;;
     *) fail "QUORATE_GC is '$QUORATE_GC'; set it to shenandoah (short pauses) or parallel (more throughput)." ;;

@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.tools.bank.FreePorts;
 import io.quorate.tools.bank.JdbcUrls;
@@ -68,6 +69,14 @@ final class TarballIT {
         assertThat(flags("64m", "")).contains("-XX:MaxHeapSize=" + (64 << 20));
         assertThat(flags("50%", "-XX:MaxRAM=1g")).contains("-XX:MaxHeapSize=" + (512 << 20));
         assertThat(flags("", "-Xmx384m")).contains("-XX:MaxHeapSize=" + (384 << 20));
+    }
+
+    /// Only the initial heap gets huge pages.
+    @Test
+    void shenandoahStartsWithItsWholeHeap() throws IOException {
+        String flags = flags("", "-Xmx384m");
+        assumeTrue(flags.contains("-XX:+UseShenandoahGC"));
+        assertThat(flags).contains("-XX:InitialHeapSize=" + (384 << 20));
     }
 
     @Test
