@@ -11,6 +11,8 @@
   <artifactId>quorate-txn</artifactId>
   <description>Percolator coordinator.</description>
 
+  <properties><test.forks>2</test.forks></properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tso</artifactId></dependency>

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /// No state within reach breaks a safety property. [RaftSearch] looks further.
 class RaftSearchTest {
-    private static final int STATES = Integer.getInteger("search.states", 1_000_000);
+    private static final int STATES =
+            Integer.getInteger(
+                    "search.states", Boolean.getBoolean("quorate.full") ? 1_000_000 : 250_000);
 
     @Test
     void everyStateWithinReachIsSafe() {

@@ -32,7 +32,7 @@ final class BankDemoTest {
 
     @Test
     void booksBalanceWhileNodesAreKilled() {
-        int status = bank("--seconds", FULL ? "300" : "15", "--kill-every", "3");
+        int status = bank("--seconds", FULL ? "300" : "10", "--kill-every", "3");
         assertThat(status).isEqualTo(BOOKS_BALANCE);
     }
 

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ final class FullDiskTest {
     private Path directory = Path.of("");
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void clusterOutlivesAFullDisk() throws IOException, SQLException, InterruptedException {
         try (TemporaryDisk disk = new TemporaryDisk(directory.resolve("node-1"), DISK_MEBIBYTES);
                 NodeProcesses nodes =

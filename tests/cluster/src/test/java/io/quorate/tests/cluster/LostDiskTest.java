@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A `quorate node` process whose data directory is gone is started again with the same command line.
@@ -22,6 +23,7 @@ final class LostDiskTest {
     @TempDir private Path directory = Path.of("");
 
     @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aNodeThatLostItsDataIsMadeWholeByTheOthers() throws SQLException, IOException {
         try (NodeProcesses nodes =
                 new NodeProcesses(QuorateCommand.class.getName(), 3, directory, null)) {

@@ -71,7 +71,7 @@ class CorpusTest {
     static List<String> wholeFiles() {
         return Boolean.getBoolean("quorate.full")
                 ? List.of("select1.test", "select2.test", "select3.test")
-                : List.of("select1.test", "select2.test");
+                : List.of("select1.test");
     }
 
     @ParameterizedTest
