@@ -81,6 +81,9 @@ public final class RestoreJob {
                         },
                         progress::show);
                 link.service().finishRestore(point, catalog);
+                for (VersionPage.Cursor record = catalog.cursor(); record.next(); ) {
+                    progress.add(1);
+                }
             } catch (IOException | RuntimeException failure) {
                 context.output()
                         .accept(

@@ -57,8 +57,9 @@ ALTER ROLE quorate PASSWORD 'old'\
             assertThat(run("backup", backups, "--url", url(ports, "quorate", "wrong"))).isOne();
             assertThat(Path.of(backups)).doesNotExist();
 
-            assertThat(GrowingCluster.command("backup", backups, "--url", url))
-                    .contains("000001-full is complete");
+            String full = GrowingCluster.command("backup", backups, "--url", url);
+            assertThat(full).contains("000001-full is complete");
+            assertRestoreCountsTheSameRecords(backups, full);
             Sql.execute(url, "DELETE FROM t WHERE id > 2000");
             time =
                     GrowingCluster.command("backup", backups, "--incremental", "--url", url)
@@ -86,6 +87,15 @@ ALTER ROLE quorate PASSWORD 'old'\
             assertThat(Sql.longs(url, "INSERT INTO t (v) VALUES ('') RETURNING id").getFirst())
                     .isGreaterThan(3_000);
             assertThat(run("restore", backups, "--url", url)).isOne();
+        }
+    }
+
+    private void assertRestoreCountsTheSameRecords(String backups, String backupOutput)
+            throws SQLException {
+        String count = backupOutput.replaceFirst("(?s).*(is complete: \\S+ records).*", "$1");
+        try (LocalCluster target = start(1, "counted")) {
+            String url = url(target.listen("127.0.0.1", 0, false), "quorate", "");
+            assertThat(GrowingCluster.command("restore", backups, "--url", url)).contains(count);
         }
     }
 
