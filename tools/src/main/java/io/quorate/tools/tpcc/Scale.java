@@ -28,6 +28,9 @@ public record Scale(int warehouses, int items, int customers) {
 
     /// The scale that was loaded.
     static Scale read(Session session) throws SQLException {
+        if (session.row("SELECT to_regclass('tpcc_warehouse') IS NULL").getBoolean(1)) {
+            throw new IllegalStateException("the tables are missing; run `quorate tpcc load`");
+        }
         ResultSet row =
                 session.row(
                         """

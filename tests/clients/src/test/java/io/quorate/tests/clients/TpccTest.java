@@ -3,8 +3,10 @@ package io.quorate.tests.clients;
 import static io.quorate.tests.clients.Rows.execute;
 import static io.quorate.tests.clients.Rows.query;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.cli.QuorateCommand;
+import io.quorate.tools.tpcc.Driver;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
@@ -36,6 +38,11 @@ class TpccTest {
         try (Connection admin = cluster.connect()) {
             execute(admin, "CREATE DATABASE tpcc");
             try (Connection connection = cluster.connect(url, Map.of())) {
+                Driver driver =
+                        new Driver(
+                                new Driver.Config(List.of(url + "?user=quorate"), 1, 0, 1, 1, 1));
+                assertThatThrownBy(() -> driver.run(new PrintWriter(new StringWriter())))
+                        .hasMessageContaining("run `quorate tpcc load`");
                 tpcc(0, url, "load", "--warehouses", "2", "--shrink", "300");
                 runOneDeckPerClient(url);
                 runOneDeckPerClient(url + SERIALIZABLE);
