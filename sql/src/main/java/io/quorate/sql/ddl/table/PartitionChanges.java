@@ -103,6 +103,7 @@ public final class PartitionChanges {
                     ErrorCode.UNDEFINED_TABLE,
                     "relation \"" + attach.table().last() + "\" does not exist");
         }
+        refuseOtherPersistence(found, parent);
         refuseUnlike(found, parent.table(), session);
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(parent.table(), found));
@@ -157,6 +158,27 @@ public final class PartitionChanges {
         ViewDependencies.redirect(old, part, session);
         changes.remove(aside);
         ViewDependencies.redirectPartitions(old, grown, session);
+    }
+
+    /// A partition's rows are stored in its parent, and would end with the parent's session or outlive their own.
+    private static void refuseOtherPersistence(TableDescriptor table, Parted parent) {
+        if (table.query() != null) {
+            throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "ALTER action ATTACH PARTITION cannot be performed on relation \"%s\""
+                                    .formatted(table.name()))
+                    .withDetail("This operation is not supported for materialized views.");
+        }
+        boolean isTemporary = Schema.isTemporary(table.schema());
+        if (isTemporary != Schema.isTemporary(parent.table().schema())) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE,
+                    "cannot attach a %s relation as partition of %s relation \"%s\""
+                            .formatted(
+                                    isTemporary ? "temporary" : "permanent",
+                                    isTemporary ? "permanent" : "temporary",
+                                    parent.name()));
+        }
     }
 
     /// The partition has a new oid, but the table's owner, privileges and comments.
