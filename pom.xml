@@ -42,20 +42,25 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <calcite.version>1.42.0</calcite.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <datasketches.version>9.0.0</datasketches.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <pgjdbc.version>42.7.14</pgjdbc.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <hikari.version>7.1.0</hikari.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <commons-lang3.version>3.20.0</commons-lang3.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <commons-text.version>1.15.0</commons-text.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
+    <jackson.version>2.23.1</jackson.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <stringprep.version>2.2</stringprep.version>
+    <stringprep.version>2.4</stringprep.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -82,6 +87,7 @@
     <dependencies>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId><version>${project.version}</version></dependency>
@@ -121,6 +127,10 @@
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>${commons-lang3.version}</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId><version>${commons-text.version}</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
+      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.ongres.stringprep</groupId><artifactId>saslprep</artifactId><version>${stringprep.version}</version></dependency>
