@@ -462,10 +462,12 @@ public final class DdlExecutor {
         Map<Long, TableDescriptor> targets = new LinkedHashMap<>();
         for (TableExpression.TableReference reference : statement.tables()) {
             if (Relations.find(reference.name(), session) instanceof TablePart part) {
+                refuseOnly(reference, part.partition().parts() != null);
                 partitions.truncate(part, session);
                 continue;
             }
             TableDescriptor table = table(reference.name(), session);
+            refuseOnly(reference, table.partitioning() != null);
             if (table.query() != null) {
                 throw new QuorateException(
                         ErrorCode.WRONG_OBJECT_TYPE, "\"" + table.name() + "\" is not a table");
@@ -484,6 +486,15 @@ public final class DdlExecutor {
                     new SequenceChanges(session).restartOwnedBy(table);
                 }
             }
+        }
+    }
+
+    private static void refuseOnly(TableExpression.TableReference reference, boolean partitioned) {
+        if (reference.only() && partitioned) {
+            throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE, "cannot truncate only a partitioned table")
+                    .withHint(
+                            "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.");
         }
     }
 

@@ -111,7 +111,7 @@ public final class ChangeBinder {
             List<TableExpression> others,
             @Nullable Expression where,
             Target.Verb verb) {
-        Target changed = Targets.of(binding, queries, target.name(), verb);
+        Target changed = Targets.of(binding, queries, target.name(), verb).as(target);
         CommonTables commonTables = new CommonTables(binding, queries, outer);
         Scope base = commonTables.define(with);
         FromBinder from = new FromBinder(binding, queries, false);

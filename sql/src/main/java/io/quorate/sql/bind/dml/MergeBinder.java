@@ -40,7 +40,9 @@ public final class MergeBinder {
 
     public BoundMerge bind(DataStatement.Merge merge) {
         refuseUnreachable(merge);
-        Target changed = Targets.of(binding, queries, merge.table().name(), Target.Verb.UPDATE);
+        Target changed =
+                Targets.of(binding, queries, merge.table().name(), Target.Verb.UPDATE)
+                        .as(merge.table());
         if (changed.named() instanceof ViewDescriptor) {
             throw Errors.error(
                             ErrorCode.FEATURE_NOT_SUPPORTED,

@@ -170,30 +170,18 @@ public final class FromBinder {
         }
         return switch (relation) {
             case ViewDescriptor view -> view(view, reference);
-            case TablePart part -> {
-                Item item =
-                        Partitions.target(part, binding)
-                                .item(
-                                        this,
-                                        reference.alias(),
-                                        withKeys || binding.exposesRowKeys());
-                yield reference.only() && part.partition().parts() != null ? nothingOf(item) : item;
-            }
-            case TableDescriptor table -> {
-                Item item =
-                        withRowKey(
-                                withHidden(
-                                        scan(
-                                                table,
-                                                reference.alias(),
-                                                withKeys || binding.exposesRowKeys())));
-                yield reference.only() && table.partitioning() != null ? nothingOf(item) : item;
-            }
+            case TablePart part ->
+                    Partitions.target(part, binding)
+                            .as(reference)
+                            .item(this, reference.alias(), withKeys || binding.exposesRowKeys());
+            case TableDescriptor table ->
+                    Target.of(table)
+                            .as(reference)
+                            .item(this, reference.alias(), withKeys || binding.exposesRowKeys());
             case SystemView system -> scan(system, reference.alias(), withKeys);
         };
     }
 
-    /// What is parted has no rows besides those of its partitions.
     /// Adds `ctid` to the scan of a table or partition, if the statement names it.
     Item withRowKey(Item scan) {
         Scope.Table named = scan.tables().getFirst();
@@ -202,11 +190,6 @@ public final class FromBinder {
                 ? scan.withSystemColumn(
                         SystemColumns.rowKey(table, named.relation(), named.alias()))
                 : scan;
-    }
-
-    private static Item nothingOf(Item item) {
-        return new Item(
-                new Rel.Filter(item.rel(), Expr.Constant.FALSE), item.tables(), item.columns());
     }
 
     /// The same with what the indexes of the table are about.

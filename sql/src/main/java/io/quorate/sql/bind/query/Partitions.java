@@ -33,7 +33,7 @@ public final class Partitions {
             int slot = table.positionOf(column.id());
             columns.add(new Target.Seen(column.name(), new Expr.ColumnRef(slot, column.type())));
         }
-        return new Target(table, part, columns, List.of(fits), List.of(fits), false);
+        return new Target(table, part, columns, List.of(fits), List.of(fits), false, false);
     }
 
     /// A row that no partition takes is refused.

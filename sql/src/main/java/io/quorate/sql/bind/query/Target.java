@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
+import io.quorate.sql.parse.ast.TableExpression.TableReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// @param conditions that rows satisfy which the views show
 /// @param checks that new rows must satisfy, by the name of the view that asks for them
 /// @param isBarrier whether one of the views is a security barrier
+/// @param isEmpty whether ONLY leaves out the partitions, which hold all the rows; new rows still go there
 public record Target(
         TableDescriptor table,
         Relation named,
         List<Seen> columns,
         List<BoundCheck> conditions,
         List<BoundCheck> checks,
-        boolean isBarrier) {
+        boolean isBarrier,
+        boolean isEmpty) {
     /// A column under the name that it has there.
     public record Seen(String name, Expr value) {}
 
@@ -55,13 +58,35 @@ public record Target(
         for (ColumnDescriptor column : table.visibleColumns()) {
             columns.add(new Seen(column.name(), new Expr.ColumnRef(columns.size(), column.type())));
         }
-        return new Target(table, table, columns, List.of(), List.of(), false);
+        return new Target(table, table, columns, List.of(), List.of(), false, false);
+    }
+
+    /// The target as `reference` names it, with or without ONLY.
+    public Target as(TableReference reference) {
+        boolean partitioned =
+                named instanceof TablePart part
+                        ? part.partition().parts() != null
+                        : named == table && table.partitioning() != null;
+        return reference.only() && partitioned
+                ? new Target(table, named, columns, conditions, checks, isBarrier, true)
+                : this;
     }
 
     /// The rows under the names of the target.
     ///
     /// @param withKey as in [FromBinder#scan]
     public FromBinder.Item item(FromBinder from, @Nullable TableAlias alias, boolean withKey) {
+        FromBinder.Item item = withPartitions(from, alias, withKey);
+        return isEmpty
+                ? new FromBinder.Item(
+                        new Rel.Filter(item.rel(), Expr.Constant.FALSE),
+                        item.tables(),
+                        item.columns())
+                : item;
+    }
+
+    private FromBinder.Item withPartitions(
+            FromBinder from, @Nullable TableAlias alias, boolean withKey) {
         FromBinder.Item scan = from.scan(table, named == table ? alias : null, withKey);
         if (named == table) {
             return from.withRowKey(from.withHidden(scan));

@@ -69,7 +69,7 @@ public final class ViewTargets {
                 return Found.refused(view, "Views of system catalogs");
             }
             if (below != null) {
-                return through(view, select, reference, below, inner, from);
+                return through(view, select, reference, below.as(reference), inner, from);
             }
         }
         return Found.refused(view, "Views that do not select from a single table or view");
@@ -149,7 +149,16 @@ public final class ViewTargets {
                         .toArray());
         boolean isBarrier = below.isBarrier() || view.isSecurityBarrier();
         return new Found(
-                new Target(below.table(), view, columns, conditions, checks, isBarrier), null, "");
+                new Target(
+                        below.table(),
+                        view,
+                        columns,
+                        conditions,
+                        checks,
+                        isBarrier,
+                        below.isEmpty()),
+                null,
+                "");
     }
 
     private static @Nullable String kindThatRefuses(Expr value) {
