@@ -322,7 +322,7 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public void countAsRead(KeyRange range) {
         if (reads != null) {
-            reads.add(range);
+            reads.addDeclared(range);
         }
     }
 

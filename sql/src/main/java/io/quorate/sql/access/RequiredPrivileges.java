@@ -2,6 +2,7 @@ package io.quorate.sql.access;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +97,21 @@ public final class RequiredPrivileges {
             }
         }
         passed = new Passed(new WeakReference<>(invoker.schema()), invoker.oid());
+    }
+
+    /// Whether a privilege was missing at an old snapshot, on a relation that has been redefined since. The grant was
+    /// then meant for the new definition.
+    public boolean wereGrantedAfterChange(Principal then, Schema now) {
+        for (Need need : needs) {
+            long oid = need.object().oid();
+            if (need.object().kind() == Kind.TABLE
+                    && !need.isMetBy(
+                            need.by() == INVOKER ? then : ownerOf(need.by(), then.schema()))
+                    && !Objects.equals(then.schema().relation(oid), now.relation(oid))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// A transaction with an old snapshot may still see a view that has been dropped with its owner's record.

@@ -11,14 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// How a statement reads stored tables, its subqueries and common table expressions included.
 ///
 /// @param locked the tables under a locking clause such as FOR UPDATE
-public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> locked) {
-    public static final TableAccess NONE = new TableAccess(List.of(), List.of());
+/// @param scans how often the statement names a stored table to read it
+public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> locked, int scans) {
+    public static final TableAccess NONE = new TableAccess(List.of(), List.of(), 0);
 
     public static TableAccess of(BoundStatement statement) {
         Collector found = new Collector();
         found.statement(statement);
         return new TableAccess(
-                List.copyOf(found.scanned.values()), List.copyOf(found.locked.values()));
+                List.copyOf(found.scanned.values()),
+                List.copyOf(found.locked.values()),
+                found.scans);
     }
 
     public boolean locksRows() {
@@ -28,6 +31,7 @@ public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> l
     private static final class Collector {
         private final Map<Long, TableDescriptor> scanned = new TreeMap<>();
         private final Map<Long, TableDescriptor> locked = new TreeMap<>();
+        private int scans;
 
         void statement(BoundStatement statement) {
             switch (statement) {
@@ -93,6 +97,7 @@ public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> l
             }
             if (rel instanceof Rel.Scan scan && scan.relation() instanceof TableDescriptor table) {
                 scanned.put(table.oid(), table);
+                scans++;
             }
         }
     }

@@ -79,6 +79,9 @@ public final class CompiledPlan {
                 physical.changesInWith()
                         ? Run.ofSeveralChanges(context, evaluators, operators)
                         : new Run(context, evaluators, operators, new ConstraintChecks());
+        if (physical.access().scans() > 1) {
+            run.noteSeveralScans();
+        }
         return new RootExecution(physical.root(), pointScan, run);
     }
 

@@ -14,6 +14,11 @@ public interface CatalogLookup {
     /// `nextval`, `currval`, `setval` and `lastval` are the executor's; see there.
     long nextSequenceValue(long sequenceOid);
 
+    /// As [#nextSequenceValue], for the default of an identity column, which needs no privilege on its sequence.
+    default long nextIdentityValue(long sequenceOid) {
+        return nextSequenceValue(sequenceOid);
+    }
+
     /// 55000 where the session has not drawn from the sequence.
     long currentSequenceValue(long sequenceOid);
 

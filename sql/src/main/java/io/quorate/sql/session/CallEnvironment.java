@@ -12,7 +12,6 @@ import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
@@ -292,9 +291,12 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     @Override
     public long nextSequenceValue(long sequenceOid) {
-        if (!isIdentityOfChanged(sequence(sequenceOid))) {
-            requireEither(Right.USAGE, Right.UPDATE, sequenceOid);
-        }
+        requireEither(Right.USAGE, Right.UPDATE, sequenceOid);
+        return nextIdentityValue(sequenceOid);
+    }
+
+    @Override
+    public long nextIdentityValue(long sequenceOid) {
         requireWritable("nextval()", sequenceOid);
         long value = sequences.next(sequence(sequenceOid));
         Transaction running = alone == null ? transactions.current() : alone;
@@ -382,16 +384,6 @@ final class CallEnvironment implements CallContext, CatalogLookup {
             case ABORTED -> "aborted";
             case IN_PROGRESS -> "in progress";
         };
-    }
-
-    /// A role that may write a table needs no privilege on the sequences of its identity columns.
-    private boolean isIdentityOfChanged(SequenceDescriptor sequence) {
-        for (TableDescriptor table : session.changedTables()) {
-            if (sequence.isIdentityOf(table)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private void requireEither(Right one, Right other, long sequenceOid) {

@@ -81,16 +81,11 @@ final class CopyStatements {
             throw new QuorateException(
                     ErrorCode.SYNTAX_ERROR, "COPY query is only allowed with COPY TO");
         }
-        if (transactions.isReadOnly()) {
-            throw new QuorateException(
-                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot execute COPY FROM in a read-only transaction");
-        }
         services.schemas().refresh();
         boolean isAlone = session.takeSyncExpected() && transactions.isFresh();
         for (boolean isFirstTry = true; ; isFirstTry = false) {
             Schema schema = transactions.schema();
-            Relation named = relation(source.name(), schema);
+            Relation named = transactions.resolve(() -> withColumns(source));
             TableDescriptor table = table(named);
             List<ColumnDescriptor> columns = columns(source, named);
             options.requireColumns(names(columns), name -> table.column(name) != null);
@@ -99,6 +94,7 @@ final class CopyStatements {
             CompiledPlan plan =
                     session.plan(
                             Parser.parseStatement(Loader.insertSql(named, columns)), schema, types);
+            transactions.requireWritable(plan.physical(), "COPY FROM");
             Expression where = copy.where();
             CompiledPlan filter =
                     where == null
@@ -139,7 +135,8 @@ final class CopyStatements {
             Statement query =
                     switch (copy.source()) {
                         case UtilityStatement.CopySource.Rows rows -> rows.statement();
-                        case UtilityStatement.CopySource.Table source -> selectOf(source);
+                        case UtilityStatement.CopySource.Table source ->
+                                transactions.resolve(() -> selectOf(source));
                     };
             Schema schema = transactions.schema();
             CompiledPlan plan = session.plan(query, schema, List.of());
@@ -149,11 +146,7 @@ final class CopyStatements {
                             copy.source() instanceof UtilityStatement.CopySource.Table source
                                     && relation(source.name(), schema).columns().stream()
                                             .anyMatch(column -> column.name().equals(name)));
-            if (plan.physical().writes() && transactions.isReadOnly()) {
-                throw new QuorateException(
-                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                        "cannot execute " + plan.physical().kind() + " in a read-only transaction");
-            }
+            transactions.requireWritable(plan.physical(), plan.physical().kind().name());
             if (transactions.lockTables(plan.physical())
                     && transactions.guard().awaitWritable(plan.physical())) {
                 Transaction transaction = transactions.forStatement(schema);
@@ -164,6 +157,13 @@ final class CopyStatements {
             }
             Cancellation.check();
         }
+    }
+
+    /// The relation, if it has the columns that are listed.
+    private Relation withColumns(UtilityStatement.CopySource.Table source) {
+        Relation named = relation(source.name(), transactions.schema());
+        columns(source, named);
+        return named;
     }
 
     private Statement selectOf(UtilityStatement.CopySource.Table source) {

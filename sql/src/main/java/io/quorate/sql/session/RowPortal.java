@@ -149,11 +149,7 @@ final class RowPortal implements QueryPortal {
         transactions.refreshSchema();
         Schema schema = transactions.schema();
         CompiledPlan ready = planFor(schema);
-        if (ready.physical().writes() && transactions.isReadOnly()) {
-            throw new QuorateException(
-                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
-                    "cannot execute " + ready.physical().kind() + " in a read-only transaction");
-        }
+        transactions.requireWritable(ready.physical(), ready.physical().kind().name());
         if (!ready.physical().writes() && (mayRunAlone || transactions.isReadOnly())) {
             transactions.beginStaleIfAllowed(schema);
         }
@@ -275,7 +271,7 @@ final class RowPortal implements QueryPortal {
                     throw SchemaPin.schemaChanged();
                 }
                 calls.beginStatement(schema, transaction);
-                carryOut(ready, context(transaction, schema, newWorkspace()));
+                carryOutAlone(schema, transaction, settings, notifications);
                 transactions.commitWithNotifications(transaction);
                 return;
             } catch (QuorateException error) {
@@ -296,6 +292,34 @@ final class RowPortal implements QueryPortal {
             } finally {
                 guard.end();
             }
+        }
+    }
+
+    /// A transaction that takes locks keeps them while the statement runs again.
+    private void carryOutAlone(
+            Schema first, Transaction transaction, Settings.Mark settings, int notifications) {
+        Schema schema = first;
+        for (int attempt = 0; ; attempt++) {
+            try {
+                carryOut(planFor(schema), context(transaction, schema, newWorkspace()));
+                return;
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.NEWER_ROW
+                        || transaction.isOptimistic()
+                        || attempt + 1 >= TRIES) {
+                    throw error;
+                }
+            }
+            transactions.locks().restartStatement();
+            session.settings().rollbackTo(settings);
+            transactions.channels().rollbackTo(notifications);
+            do {
+                schema = unblockedSchema();
+                transaction.restartStatement();
+            } while (!transactions
+                    .guard()
+                    .admit(schema, planFor(schema).physical(), transaction, false));
+            calls.see(schema);
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.lock.SessionLocks;
@@ -37,6 +38,9 @@ final class SchemaGuard {
 
     private boolean isConfirmed;
 
+    /// Whether the commit validates what the transaction reads.
+    private boolean pinsReads;
+
     SchemaGuard(TransactionState transactions, SchemaManager schemas) {
         this.transactions = transactions;
         this.schemas = schemas;
@@ -52,13 +56,35 @@ final class SchemaGuard {
         fixed = schema;
     }
 
+    boolean isFixed() {
+        return fixed != null;
+    }
+
+    /// The transaction that begins is SERIALIZABLE and may write.
+    void pinReads() {
+        pinsReads = true;
+    }
+
+    /// Pins tables that a statement reads. Validation would not notice a change whose writers use other keys.
+    void noteReads(Schema bound, List<TableDescriptor> tables) {
+        if (pinsReads) {
+            shared(bound, tables).forEach(table -> openPin().addRead(table));
+        }
+    }
+
+    private SchemaPin openPin() {
+        SchemaPin held = pin != null ? pin : new SchemaPin();
+        pin = held;
+        return held;
+    }
+
     /// As [#fix], with a schema that is known to be the snapshot's.
     void fixConfirmed(Catalog schema) {
         fixed = schema;
         isConfirmed = true;
     }
 
-    /// Null if the transaction has written no shared table.
+    /// Null if the transaction has pinned no table.
     @Nullable SchemaPin pin() {
         return pin;
     }
@@ -137,7 +163,7 @@ final class SchemaGuard {
         }
         List<TableDescriptor> read = shared(bound, scanned);
         List<TableDescriptor> written = shared(bound, changed);
-        if (read.isEmpty() && written.isEmpty()) {
+        if (fixed == null && read.isEmpty() && written.isEmpty()) {
             return true;
         }
         Catalog valid =
@@ -148,6 +174,8 @@ final class SchemaGuard {
             pin.requireValidIn(valid, _ -> false);
         }
         if (areIn(valid, read) && areIn(valid, written)) {
+            noteReads(bound, read);
+            noteReads(bound, written);
             return written.isEmpty() || pinAll(written);
         }
         if (fixed != null && transactions.changesSchema()) {
@@ -202,9 +230,7 @@ final class SchemaGuard {
                 return false;
             }
         }
-        SchemaPin held = pin != null ? pin : new SchemaPin();
-        pin = held;
-        written.forEach(held::add);
+        written.forEach(openPin()::add);
         return true;
     }
 
@@ -235,10 +261,17 @@ final class SchemaGuard {
     /// Commits within the lease of a schema that allows the transaction's writes, and not after `limit`.
     void commit(Transaction transaction, Supplier<Timestamp> limit) {
         SchemaPin held = pin;
-        if (held == null || transactions.changesSchema()) {
-            // A schema change has validated its writes against the version that it replaces.
+        if (held == null
+                || transactions.changesSchema()
+                || (pinsReads && !transaction.hasWrites())) {
+            // A schema change has validated its pin against the version that it replaces, and a
+            // transaction that only read is serialized at its snapshot.
             transaction.commit(limit);
             return;
+        }
+        Catalog now = schemas.catalog();
+        for (long blocked : held.takeBlockedReads(now)) {
+            transaction.countAsRead(CatalogStore.descriptorOf(blocked, now));
         }
         try {
             transaction.commit(() -> Timestamp.min(limit.get(), schemas.maxCommit(held)));
@@ -259,5 +292,6 @@ final class SchemaGuard {
         pin = null;
         fixed = null;
         isConfirmed = false;
+        pinsReads = false;
     }
 }

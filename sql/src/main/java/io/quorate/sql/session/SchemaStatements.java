@@ -484,6 +484,7 @@ final class SchemaStatements implements JobSession {
         }
         ExecutionContext context = context(schema);
         changes().admitReads(plan.physical().access().scanned());
+        transactions.guard().noteReads(schema, plan.physical().access().scanned());
         return plan.start(context);
     }
 

@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.runtime.ExecutionContext;
@@ -319,6 +320,10 @@ public final class SqlSession implements Session {
     public Prepared prepare(ScriptStatement statement) {
         if (statement instanceof Parsed sent) {
             inImplicitBlock = !sent.alone();
+            if (inImplicitBlock) {
+                // Many statements do too little to look for a cancel themselves.
+                Cancellation.check();
+            }
             limitTime();
         }
         StatementHandle handle =
@@ -613,7 +618,17 @@ public final class SqlSession implements Session {
 
     /// Throws unless the session's role may run the plan.
     CompiledPlan authorize(CompiledPlan plan) {
-        plan.privileges().check(roles.principal());
+        Principal principal = roles.principal();
+        plan.privileges().check(principal);
+        Schema seen = transactions.schema();
+        if (seen.version() < principal.schema().version() && !principal.isSuperuser()) {
+            Principal then = Principal.of(seen, principal.oid());
+            if (transactions.hasChosenSnapshot()) {
+                plan.privileges().check(then);
+            } else if (plan.privileges().wereGrantedAfterChange(then, principal.schema())) {
+                throw SchemaPin.schemaChanged();
+            }
+        }
         changedTables = plan.physical().changedTables();
         return plan;
     }
@@ -840,12 +855,16 @@ public final class SqlSession implements Session {
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
         memory.statement().plan().release();
-        BindContext context = new BindContext(schema, searchPath(), format());
-        return planning(
-                statement,
-                () ->
-                        services.binder()
-                                .bindWithPrivileges(statement, context, declaredTypes, literals));
+        return transactions.resolve(() -> {
+            Schema seen = transactions.isSubstituted() ? transactions.schema() : schema;
+            BindContext context = new BindContext(seen, searchPath(), format());
+            return planning(
+                    statement,
+                    () ->
+                            services.binder()
+                                    .bindWithPrivileges(
+                                            statement, context, declaredTypes, literals));
+        });
     }
 
     /// How values are read and shown now.

@@ -11,6 +11,7 @@ import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaPublisher;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -76,6 +77,9 @@ final class TransactionState {
 
     private boolean readsThePast;
 
+    /// Whether the client named the snapshot, by AS OF SYSTEM TIME or SET TRANSACTION SNAPSHOT.
+    private boolean hasChosenSnapshot;
+
     /// Whether a query with AS OF SYSTEM TIME is being fetched, and so occupies the transaction.
     private boolean refusesStatements;
 
@@ -92,6 +96,7 @@ final class TransactionState {
             Settings.Mark settings,
             int channels,
             int locks,
+            boolean isReadOnly,
             long bytes) {}
 
     /// @param contexts makes one for a new statement of this transaction
@@ -192,6 +197,18 @@ final class TransactionState {
     /// The transaction for a statement bound against `bound`, with a snapshot not older than that
     /// schema.
     Transaction forStatement(Schema bound) {
+        Transaction open = open();
+        if (!firstStatement) {
+            open.beginStatement();
+        } else if (!guard.isFixed()) {
+            beginWith(bound);
+        }
+        firstStatement = false;
+        return open;
+    }
+
+    /// The transaction, which takes its snapshot with its first statement.
+    private Transaction open() {
         applyLockTimeout();
         Transaction open = transaction;
         if (open == null) {
@@ -201,13 +218,8 @@ final class TransactionState {
                     settings.forStatements().readConsistency() != ReadConsistency.LEADER);
             transaction = open;
             locks.runs(open);
-            beginWith(bound);
             firstStatement = true;
         }
-        if (!firstStatement) {
-            open.beginStatement();
-        }
-        firstStatement = false;
         return open;
     }
 
@@ -241,7 +253,8 @@ final class TransactionState {
         Check.that(transaction == null, "a snapshot is chosen before the first query");
         startImplicit();
         Transaction begun = manager.beginAt(options(false, lockMode()), snapshot);
-        begun.excludeFromValidation(CATALOG);
+        prepareValidation(begun);
+        hasChosenSnapshot = true;
         begun.setFollowerReads(
                 settings.forStatements().readConsistency() != ReadConsistency.LEADER);
         transaction = begun;
@@ -264,6 +277,52 @@ final class TransactionState {
             return planning.get();
         } finally {
             pastCatalog = null;
+        }
+    }
+
+    /// Whether [#withCatalog] is at work.
+    boolean isSubstituted() {
+        return pastCatalog != null;
+    }
+
+    boolean hasChosenSnapshot() {
+        return hasChosenSnapshot;
+    }
+
+    /// Looks up names in [#schema]. If that fails only because the snapshot is older than what they name, the client is
+    /// told to retry.
+    <T> T resolve(Supplier<T> lookup) {
+        try {
+            return lookup.get();
+        } catch (QuorateException error) {
+            Catalog newest = schemas.catalog();
+            if (!guard.isFixed()
+                    || hasChosenSnapshot
+                    || pastCatalog != null
+                    || schema().version() >= newest.version()) {
+                throw error;
+            }
+            try {
+                withCatalog(newest, lookup);
+            } catch (QuorateException again) {
+                throw error;
+            }
+            throw SchemaPin.schemaChanged()
+                    .withDetail("In the transaction's snapshot, " + error.message() + ".");
+        }
+    }
+
+    /// Throws if the transaction is read-only and the plan writes or locks more than temporary tables.
+    void requireWritable(PhysicalPlan plan, String command) {
+        if (plan.writes()
+                && isReadOnly()
+                && (readsThePast
+                        || schema().temporaryNamespace() == null
+                        || !plan.changedTables().stream().allMatch(temporary::has)
+                        || !plan.access().locked().stream().allMatch(temporary::has))) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot execute " + command + " in a read-only transaction");
         }
     }
 
@@ -418,7 +477,7 @@ final class TransactionState {
     }
 
     void savepoint(String name) {
-        Transaction open = forStatement(schema());
+        Transaction open = open();
         Savepoint last = savepoints.isEmpty() ? null : savepoints.getLast();
         Settings.Mark changed = settings.mark();
         savepointMemory.grow(
@@ -437,11 +496,15 @@ final class TransactionState {
                         changed,
                         channels.mark(),
                         locks.mark(),
+                        isReadOnly(),
                         savepointMemory.bytes()));
     }
 
     void release(String name) {
         int index = indexOf(name);
+        if (isReadOnly() && !savepoints.get(index).isReadOnly() && !readsThePast) {
+            settings.set("transaction_read_only", "off", false, Settings.Phase.BEFORE_FIRST_QUERY);
+        }
         keepSavepoints(index);
         cursors.release(index);
     }
@@ -597,6 +660,7 @@ final class TransactionState {
         number++;
         readLagNanos = 0;
         readsThePast = false;
+        hasChosenSnapshot = false;
         refusesStatements = false;
         transaction = null;
         changes = null;
@@ -629,12 +693,25 @@ final class TransactionState {
 
     private Transaction begin(TransactionOptions options) {
         Transaction begun = manager.begin(options);
-        begun.excludeFromValidation(CATALOG);
+        prepareValidation(begun);
         return begun;
+    }
+
+    private void prepareValidation(Transaction begun) {
+        if (isolation() == Isolation.SERIALIZABLE && !isReadOnly()) {
+            begun.excludeFromValidation(CATALOG);
+            guard.pinReads();
+        }
     }
 
     private TransactionOptions options(boolean autocommit, LockMode mode) {
         long lockTimeoutMillis = settings.forStatements().lockTimeoutMillis();
+        if (isReadOnly() && schema().temporaryNamespace() != null) {
+            // It may write temporary tables, which nobody else sees, so nothing needs validation.
+            Isolation level =
+                    isolation() == Isolation.SERIALIZABLE ? Isolation.REPEATABLE_READ : isolation();
+            return new TransactionOptions(level, mode, false, autocommit, lockTimeoutMillis);
+        }
         return new TransactionOptions(
                 isolation(), mode, isReadOnly(), autocommit, lockTimeoutMillis);
     }

@@ -299,8 +299,11 @@ final class Utilities {
         if (!session.isInBlock()) {
             requireBlock("LOCK TABLE");
         }
-        new LockTables(transactions.locks(), transactions::schema, session.searchPath(), lock)
-                .run();
+        LockTables tables =
+                new LockTables(
+                        transactions.locks(), transactions::schema, session::searchPath, lock);
+        transactions.resolve(tables::find);
+        tables.run();
         return "LOCK TABLE";
     }
 

@@ -123,7 +123,7 @@ public interface Transaction {
     default void changesKeyOf(ByteSlice key) {}
 
     /// Declares a range that was read on this transaction's behalf through [TransactionManager#readAt], so that a
-    /// SERIALIZABLE commit validates it.
+    /// SERIALIZABLE commit validates it, also inside an [excluded][#excludeFromValidation] range.
     default void countAsRead(KeyRange range) {}
 
     /// Leaves later reads inside a range out of a SERIALIZABLE commit's validation: something else protects them.

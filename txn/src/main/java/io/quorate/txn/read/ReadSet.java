@@ -70,6 +70,19 @@ public final class ReadSet {
         add(span, true);
     }
 
+    /// Adds a span even if it is excluded.
+    public void addDeclared(KeyRange span) {
+        lock.lock();
+        try {
+            if (!span.isEmpty() && isExcluded(span)) {
+                merge(span);
+            }
+        } finally {
+            lock.unlock();
+        }
+        add(span);
+    }
+
     private void add(KeyRange span, boolean isCounted) {
         lock.lock();
         try {
@@ -130,6 +143,10 @@ public final class ReadSet {
         if (before != null && before.intersect(span).equals(span)) {
             return true;
         }
+        return isExcluded(span);
+    }
+
+    private boolean isExcluded(KeyRange span) {
         return excluded.stream().anyMatch(range -> range.intersect(span).equals(span));
     }
 

@@ -43,9 +43,13 @@ public final class TableExpressions {
         if (sql == null && domain != null) {
             sql = domain.defaultSql();
         }
-        return sql == null
-                ? Constant.nullOf(column.type())
-                : defaultOf(Parser.parseExpression(sql), column);
+        if (sql == null) {
+            return Constant.nullOf(column.type());
+        }
+        Expr value = defaultOf(Parser.parseExpression(sql), column);
+        return column.identity() == ColumnDescriptor.Identity.NONE
+                ? value
+                : IdentityDefault.of(value);
     }
 
     public Expr defaultOf(Expression expression, ColumnDescriptor column) {

@@ -47,6 +47,15 @@ public final class CatalogStore {
         return value == null ? 0 : version(value);
     }
 
+    /// The key of a table's descriptor, which every change of the table writes.
+    public static KeyRange descriptorOf(long table, Catalog catalog) {
+        ByteSlice key =
+                CatalogRow.inScope(
+                        catalog.databaseOfTable(table, Catalog.SHARED),
+                        CatalogRow.TABLES.key(table));
+        return new KeyRange(key, key.successor());
+    }
+
     private static long version(ByteSlice value) {
         return new ByteReader(value).getLong();
     }

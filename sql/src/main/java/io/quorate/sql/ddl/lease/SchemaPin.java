@@ -3,15 +3,38 @@ package io.quorate.sql.ddl.lease;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The versions of the tables that a transaction writes. It may commit only under the lease of a catalog
-/// that accepts those writes.
+/// The versions of the tables that a transaction writes, and of those whose reads its commit validates. It may commit
+/// only under the lease of a catalog that accepts those writes, and in which writers still maintain what it read.
 public final class SchemaPin {
     private final Map<Long, Integer> tableVersions = new TreeMap<>(); // guarded by this
+    private final Map<Long, TableDescriptor> read = new TreeMap<>(); // guarded by this
+
+    /// The commit validates reads of the table as this version has it.
+    public synchronized void addRead(TableDescriptor table) {
+        read.putIfAbsent(table.oid(), table);
+    }
+
+    /// Removes and returns the tables that were only read, and that a schema change has blocked. No lease covers them,
+    /// because the next version may replace their keys.
+    public synchronized List<Long> takeBlockedReads(Catalog catalog) {
+        List<Long> blocked = new ArrayList<>(0);
+        for (long oid : read.keySet()) {
+            TableDescriptor table = catalog.table(oid);
+            if (table != null && table.writesBlocked() && !tableVersions.containsKey(oid)) {
+                blocked.add(oid);
+            }
+        }
+        blocked.forEach(read::remove);
+        return blocked;
+    }
 
     /// The transaction writes to the table as this version has it.
     public synchronized void add(TableDescriptor table) {
@@ -27,8 +50,38 @@ public final class SchemaPin {
         }
     }
 
+    /// Throws SERIALIZATION_FAILURE if the catalog's writers may bypass keys that the transaction read.
+    public void requireReadsValidIn(Catalog catalog) {
+        if (!areReadsValidIn(catalog, _ -> false)) {
+            throw schemaChanged();
+        }
+    }
+
     boolean mayCommitIn(Catalog catalog) {
-        return isValidIn(catalog, TableDescriptor::writesBlocked);
+        return isValidIn(catalog, TableDescriptor::writesBlocked)
+                && areReadsValidIn(catalog, TableDescriptor::writesBlocked);
+    }
+
+    /// An index that is valid in one version is still maintained in the next.
+    private synchronized boolean areReadsValidIn(
+            Catalog catalog, Predicate<TableDescriptor> isBlocked) {
+        for (TableDescriptor then : read.values()) {
+            TableDescriptor now = catalog.table(then.oid());
+            if (now == null
+                    || isBlocked.test(now)
+                    || (now.version() != then.version()
+                            && !(now.acceptsWritesOf(then.version())
+                                    && validIndexes(now).containsAll(validIndexes(then))))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static List<IndexDescriptor> validIndexes(TableDescriptor table) {
+        return table.indexes().stream()
+                .filter(index -> index.state() == IndexDescriptor.State.VALID)
+                .toList();
     }
 
     private synchronized boolean isValidIn(Catalog catalog, Predicate<TableDescriptor> isBlocked) {

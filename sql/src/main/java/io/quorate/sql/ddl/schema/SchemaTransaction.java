@@ -649,6 +649,7 @@ public final class SchemaTransaction {
                 pin.requireValidIn(
                         overlay.base(),
                         table -> table.writesBlocked() && !SchemaPublisher.isOneOf(blocks, table));
+                pin.requireReadsValidIn(overlay.base());
             }
             publisher.awaitEveryoneAt(overlay.base().version());
             result = overlay.writeTo(transaction, reader.readTimestamp());

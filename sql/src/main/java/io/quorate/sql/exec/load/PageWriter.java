@@ -63,6 +63,8 @@ public final class PageWriter implements KeySink {
         this.env = env;
         this.loader = loader;
         this.owner = owner;
+        // No schema names the pages yet. Only the owner's start keeps garbage collection from them.
+        owner.start();
         memory = workspace.spillable();
         lastSplit.complete(true);
         pageBytes = Math.min(PAGE_BYTES_MAX, loader.regionBytesMax() / PAGES_PER_REGION_MIN);
@@ -109,8 +111,11 @@ public final class PageWriter implements KeySink {
     public void finish() {
         endRun();
         memory.close();
-        // In its old snapshot the owner's next step would take the table for empty.
+        // In its old snapshot the owner's next step would take the table for empty. The timestamp
+        // is
+        // drawn now, since a write by key draws none and would conflict with the pages.
         owner.beginStatement();
+        owner.readTimestamp();
     }
 
     private void send() {

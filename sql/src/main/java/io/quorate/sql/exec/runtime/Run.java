@@ -21,6 +21,7 @@ public final class Run {
     private final ConstraintChecks checks;
     private final @Nullable PendingWrites pending;
     private Transaction.@Nullable View view;
+    private boolean hasSeveralScans;
 
     /// @param checks shared by the runs that make up one statement
     public Run(
@@ -84,6 +85,15 @@ public final class Run {
         if (pending != null) {
             pending.write();
         }
+    }
+
+    public void noteSeveralScans() {
+        hasSeveralScans = true;
+    }
+
+    /// Whether the statement reads tables in more than one place, all of which need the same snapshot.
+    public boolean hasSeveralScans() {
+        return hasSeveralScans;
     }
 
     public void lockThrough(Transaction.View cursorView) {

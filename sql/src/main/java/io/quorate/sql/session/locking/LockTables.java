@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 public final class LockTables {
     private final SessionLocks locks;
     private final Supplier<Schema> schemas;
-    private final List<String> searchPath;
+    private final Supplier<List<String>> searchPaths;
     private final SessionStatement.Lock statement;
     private final TableLockMode mode;
 
@@ -32,13 +32,18 @@ public final class LockTables {
     public LockTables(
             SessionLocks locks,
             Supplier<Schema> schemas,
-            List<String> searchPath,
+            Supplier<List<String>> searchPaths,
             SessionStatement.Lock statement) {
         this.locks = locks;
         this.schemas = schemas;
-        this.searchPath = searchPath;
+        this.searchPaths = searchPaths;
         this.statement = statement;
         this.mode = TableLockMode.valueOf(statement.mode().name());
+    }
+
+    /// The relations that the statement names now.
+    public List<Relation> find() {
+        return statement.tables().stream().map(table -> find(table.name(), schemas.get())).toList();
     }
 
     /// Locks the tables in the order written. After a wait the name is looked up again: the table may have been dropped
@@ -78,6 +83,7 @@ public final class LockTables {
     }
 
     private Relation find(QualifiedName name, Schema schema) {
+        List<String> searchPath = searchPaths.get();
         String namespace = name.qualifier().isEmpty() ? null : name.qualifier().getLast();
         Relation found = schema.find(namespace, name.last(), searchPath);
         if (schema.findSequence(namespace, name.last(), searchPath) != null

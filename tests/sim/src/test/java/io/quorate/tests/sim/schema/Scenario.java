@@ -118,6 +118,10 @@ final class Scenario implements AutoCloseable {
             assertThat(query(script)).as(script).doesNotStartWith("ERROR");
         }
 
+        void copy(String statement, String data) {
+            world.run(env, () -> sql.copyIn(statement, data));
+        }
+
         Promise<String> start(String script) {
             Promise<String> result = new Promise<>();
             env.tasks().start("script", () -> result.complete(execute(script)));
