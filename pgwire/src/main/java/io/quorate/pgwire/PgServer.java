@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.quorate.common.env.Env;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class PgServer implements AutoCloseable {
     private static final int BACKLOG = 256;
 
+    /// An evicted socket keeps its descriptor until the event loop's next round.
+    private static final int ACCEPTS_PER_ROUND = 4;
+
     /// How long all connections together may take to end.
     private static final long CLOSE_NANOS = 2_000_000_000L;
 
@@ -29,6 +33,7 @@ public final class PgServer implements AutoCloseable {
     private final SqlEngine engine;
     private final HeapBudget heap;
     private final StartupGate gate;
+    private final int socketsMax;
     private final @Nullable ClientTls tls;
     private final CancelKeys cancelKeys = new CancelKeys();
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
@@ -47,7 +52,17 @@ public final class PgServer implements AutoCloseable {
     /// @param tls null to offer none
     public static PgServer start(
             Env env, SqlEngine engine, InetSocketAddress address, @Nullable ClientTls tls) {
-        return new PgServer(env, engine, address, tls, StartupGate.TIMEOUT);
+        return start(env, engine, address, tls, Integer.MAX_VALUE);
+    }
+
+    /// @param socketsMax client sockets in any state, more than `max_connections`
+    public static PgServer start(
+            Env env,
+            SqlEngine engine,
+            InetSocketAddress address,
+            @Nullable ClientTls tls,
+            int socketsMax) {
+        return new PgServer(env, engine, address, tls, socketsMax, StartupGate.TIMEOUT);
     }
 
     PgServer(
@@ -55,7 +70,9 @@ public final class PgServer implements AutoCloseable {
             SqlEngine engine,
             InetSocketAddress address,
             @Nullable ClientTls tls,
+            int socketsMax,
             Duration loginTimeout) {
+        this.socketsMax = socketsMax;
         this.tls = tls;
         this.env = env;
         this.engine = engine;
@@ -72,6 +89,10 @@ public final class PgServer implements AutoCloseable {
                         .channelFactory(ClientChannel.Listener::new)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new ServerChannelRecvByteBufAllocator()
+                                        .maxMessagesPerRead(ACCEPTS_PER_ROUND))
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childHandler(
                                 new ChannelInitializer<ClientChannel>() {
@@ -141,5 +162,8 @@ public final class PgServer implements AutoCloseable {
                 new PgConnection(env, engine, cancelKeys, io, authentication, () -> faults);
         connections.add(connection);
         connection.start(() -> connections.remove(connection));
+        if (channels.size() > socketsMax) {
+            gate.evictOldest("the limit of " + socketsMax + " client sockets is reached");
+        }
     }
 }

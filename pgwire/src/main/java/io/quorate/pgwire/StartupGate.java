@@ -11,6 +11,7 @@ import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,7 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         if (timeouts.size() == socketsMax) {
-            evict(timeouts.firstEntry().getKey());
+            evictOldest("the limit of " + socketsMax + " sockets before start-up is reached");
         }
         Channel channel = context.channel();
         timeouts.put(
@@ -74,12 +75,16 @@ final class StartupGate extends ChannelInboundHandlerAdapter {
         cancel(timeouts.remove(context.channel()));
     }
 
-    private void evict(Channel channel) {
-        cancel(timeouts.remove(channel));
+    /// Closes the socket that has waited longest for its login, with 53300.
+    void evictOldest(String message) {
+        Map.Entry<Channel, Future<?>> oldest = timeouts.pollFirstEntry();
+        if (oldest == null) {
+            return;
+        }
+        cancel(oldest.getValue());
+        Channel channel = oldest.getKey();
         ReplyWriter reply = new ReplyWriter(new ByteWriter());
-        reply.fatal(
-                ErrorCode.TOO_MANY_CONNECTIONS,
-                "the limit of " + socketsMax + " sockets before start-up is reached");
+        reply.fatal(ErrorCode.TOO_MANY_CONNECTIONS, message);
         channel.writeAndFlush(Unpooled.wrappedBuffer(reply.buffer().toByteArray()));
         channel.close();
     }

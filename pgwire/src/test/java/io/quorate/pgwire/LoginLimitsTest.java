@@ -92,6 +92,7 @@ final class LoginLimitsTest {
                 engine,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
+                Integer.MAX_VALUE,
                 timeout);
     }
 }

@@ -25,6 +25,11 @@ public final class StorageEngines {
         return RocksEngine.open(directory, memoryBytes);
     }
 
+    /// @param openFilesMax how many files it keeps open
+    public static StorageEngine rocksWithin(Path directory, long memoryBytes, int openFilesMax) {
+        return RocksEngine.open(directory, memoryBytes, openFilesMax);
+    }
+
     /// For simulated nodes. Each engine that it gives begins with what the one before had flushed, as after a crash.
     public static Supplier<StorageEngine> inMemory() {
         MemoryStorage storage = new MemoryStorage();

@@ -406,7 +406,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private Session newBackupSession(RoleDescriptor user) {
         Runnable authorize = () -> BackupAccess.requireSuperuser(schemas, user);
         authorize.run();
-        slots.acquire();
+        slots.acquire(true);
         return new BackupSession(env, freeProcessId(), backups, authorize, slots::release);
     }
 
@@ -422,7 +422,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private SqlSession newSession(
             RoleDescriptor user, long database, Map<String, String> settings, Client client) {
         int processId = freeProcessId();
-        slots.acquire();
+        slots.acquire(user.attributes().contains(RoleDescriptor.Attribute.SUPERUSER));
         try {
             SqlSession session =
                     new SqlSession(

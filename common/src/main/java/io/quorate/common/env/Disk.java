@@ -35,6 +35,11 @@ public interface Disk {
     /// How many more bytes there is room for, as far as one can tell.
     long freeBytes();
 
+    /// The size of the file system; [Long#MAX_VALUE] if it is unknown.
+    default long totalBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /// Where the path lies on the machine, for a library that does its own I/O.
     String machinePath(String path);
 

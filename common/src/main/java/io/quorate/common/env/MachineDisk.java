@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// A directory of the machine's file system.
+/// A directory of the machine's file system. What it creates is private to its owner.
 public final class MachineDisk implements Disk {
     private final Path root;
 
@@ -28,9 +28,9 @@ public final class MachineDisk implements Disk {
     @Override
     public DiskFile open(String path) throws IOException {
         Path file = resolve(path);
-        Files.createDirectories(parentOf(file));
+        createDirectoriesOf(file);
         return new ChannelFile(
-                FileChannel.open(
+                PrivateFiles.open(
                         file,
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
@@ -86,8 +86,8 @@ public final class MachineDisk implements Disk {
         Path file = resolve(path);
         FileChannel channel;
         try {
-            Files.createDirectories(parentOf(file));
-            channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+            createDirectoriesOf(file);
+            channel = PrivateFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         } catch (FileAlreadyExistsException e) {
             throw new IOException(e.getFile() + " is not a directory", e);
         } catch (FileSystemException e) {
@@ -114,8 +114,24 @@ public final class MachineDisk implements Disk {
     }
 
     @Override
+    public long totalBytes() {
+        long bytes = root.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : Long.MAX_VALUE;
+    }
+
+    @Override
     public String machinePath(String path) {
         return resolve(path).toString();
+    }
+
+    private void createDirectoriesOf(Path file) throws IOException {
+        Path directory = parentOf(file);
+        if (!Files.isDirectory(directory)) {
+            if (!Files.exists(root)) {
+                PrivateFiles.createDirectory(root);
+            }
+            PrivateFiles.createDirectory(directory);
+        }
     }
 
     private void forceDirectory(String path) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import io.quorate.common.env.PrivateFiles;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.io.IOException;
@@ -79,7 +80,7 @@ public final class EngineDirectory {
     void clearIngestFiles() {
         Path ingest = directory.resolve(INGEST_DIRECTORY);
         try {
-            Files.createDirectories(ingest);
+            PrivateFiles.createDirectory(ingest);
             try (DirectoryStream<Path> files = Files.newDirectoryStream(ingest)) {
                 for (Path file : files) {
                     Files.delete(file);
@@ -94,7 +95,7 @@ public final class EngineDirectory {
     void prepare() {
         Path file = directory.resolve(FORMAT_FILE);
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectory(directory);
             if (!Files.exists(file)) {
                 writeFormat(file);
             }

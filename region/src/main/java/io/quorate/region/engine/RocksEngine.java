@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.descriptor.DescriptorBudget;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.BulkLoad;
@@ -141,6 +142,11 @@ public final class RocksEngine implements StorageEngine {
     ///
     /// @param memoryBytes for the block cache and the memtables together; memtables are flushed at half of it
     public static RocksEngine open(Path directory, long memoryBytes) {
+        return open(directory, memoryBytes, DescriptorBudget.ofThisProcess(1).engineFiles());
+    }
+
+    /// @param openFilesMax how many files it keeps open; others are opened when they are read
+    public static RocksEngine open(Path directory, long memoryBytes, int openFilesMax) {
         EngineDirectory home = new EngineDirectory(directory);
         home.prepare();
         home.loadLibrary();
@@ -155,6 +161,9 @@ public final class RocksEngine implements StorageEngine {
                                     .setCreateMissingColumnFamilies(true)
                                     .setAtomicFlush(true)
                                     .setMaxBackgroundJobs(2)
+                                    .setMaxOpenFiles(openFilesMax)
+                                    // Each shard rounds its part of the limit up.
+                                    .setTableCacheNumshardbits(openFilesMax < 1_024 ? 0 : 4)
                                     .setKeepLogFileNum(4));
             // A search costs 6.5 µs with it and 8.7 with an LRUCache, which locks for each block.
             Cache cache = own(owned, new HyperClockCache(memoryBytes, 0, -1, false));

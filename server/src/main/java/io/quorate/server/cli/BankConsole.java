@@ -51,7 +51,8 @@ final class BankConsole implements DemoNodes.Console {
                             InetAddress.getLoopbackAddress(),
                             HttpPort.defaults(List.of()),
                             null,
-                            site);
+                            site,
+                            1);
         } catch (IOException noPort) {
             throw new UncheckedIOException(noPort);
         }

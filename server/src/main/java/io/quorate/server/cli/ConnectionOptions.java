@@ -9,7 +9,8 @@ final class ConnectionOptions {
     @Option(
             names = "--max-connections",
             paramLabel = "N",
-            description = "client connections per node (default: one per MiB of heap)")
+            description =
+                    "client connections per node (default: one per MiB of heap); lowered to fit the limit on open files")
     private @Nullable Integer connectionsMax;
 
     int connectionsMax() {

@@ -1,5 +1,6 @@
 package io.quorate.server.cli;
 
+import io.quorate.common.descriptor.DescriptorBudget;
 import io.quorate.pgwire.ClientTls;
 import io.quorate.server.net.http.HttpListener;
 import io.quorate.server.net.http.Request;
@@ -25,11 +26,13 @@ final class HttpPort implements AutoCloseable {
     /// Takes the first of the ports that is free.
     ///
     /// @param tls null to offer none
+    /// @param nodes how many share this process, and so its file descriptors
     HttpPort(
             InetAddress host,
             int[] ports,
             @Nullable ClientTls tls,
-            Function<Request, Response> site)
+            Function<Request, Response> site,
+            int nodes)
             throws IOException {
         offersTls = tls != null;
         HttpListener bound = null;
@@ -39,7 +42,8 @@ final class HttpPort implements AutoCloseable {
                         new HttpListener(
                                 new InetSocketAddress(host, ports[i]),
                                 tls == null ? null : tls.contexts(),
-                                site);
+                                site,
+                                DescriptorBudget.ofThisProcess(nodes).listenerSockets());
             } catch (IOException taken) {
                 if (i == ports.length - 1) {
                     throw taken;

@@ -77,11 +77,12 @@ final class MonitoringOptions {
 
     /// Null with `--no-http`.
     ///
-    /// @param index of the node among those of this process
+    /// @param index of the node among the `nodes` of this process
     /// @param names of the node, which requests may use
     /// @param node null until it runs
     @Nullable HttpPort open(
             int index,
+            int nodes,
             Collection<Integer> reserved,
             List<String> names,
             @Nullable ClientTls tls,
@@ -99,7 +100,8 @@ final class MonitoringOptions {
                 InetAddress.getByName(host),
                 port == null ? HttpPort.defaults(reserved) : new int[] {exactPort(index)},
                 tls,
-                new Site(guard, node, new ConsoleApi(node)));
+                new Site(guard, node, new ConsoleApi(node)),
+                nodes);
     }
 
     /// Before the node listens.

@@ -153,7 +153,8 @@ final class NodeCommand implements Callable<Integer> {
         AtomicReference<@Nullable NodeMonitor> running = new AtomicReference<>();
         String ownName = Addresses.parse(flags.address()).getHostString();
         HttpPort http =
-                monitoring.open(0, ownPorts, List.of(ownName), security.clientTls(), running::get);
+                monitoring.open(
+                        0, 1, ownPorts, List.of(ownName), security.clientTls(), running::get);
         // A node with an injected fault must not join intact ones, even with an empty directory.
         long networkId = fault == null ? clusterId : ~clusterId;
         NodeIdentity.Found found =

@@ -114,6 +114,7 @@ final class StartCommand implements Callable<Integer> {
             HttpPort http =
                     monitoring.open(
                             opened.size(),
+                            running.size(),
                             List.of(),
                             List.of(),
                             security.clientTls(),

@@ -16,6 +16,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.descriptor.DescriptorBudget;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
@@ -42,7 +43,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
     private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
     /// Accepted connections that have not been admitted yet. Beyond this, the oldest is closed.
-    private static final int STRANGERS_MAX = 256;
+    private final int strangersMax = DescriptorBudget.ofThisProcess(1).listenerSockets();
 
     private final NodeId node;
     private final long clusterId;
@@ -270,7 +271,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
     }
 
     private void addStranger(Channel channel) {
-        if (strangers.size() == STRANGERS_MAX) {
+        if (strangers.size() == strangersMax) {
             strangers.removeFirst().close();
         }
         strangers.add(channel);

@@ -102,6 +102,7 @@ public final class LocalCluster implements AutoCloseable {
             Halt onHalt,
             int connectionsMax,
             StorageConfig storage) {
+        DataPermissions.restrict(directory);
         List<NodeId> ids = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
             ids.add(new NodeId(number));

@@ -1,7 +1,10 @@
 package io.quorate.server.node;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.descriptor.BoundedTemporaryFiles;
+import io.quorate.common.descriptor.DescriptorBudget;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.MachineEnv;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
@@ -43,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final String ENGINE_DIRECTORY = "kv";
+    private static final String TEMPORARY_DIRECTORY = "temporary";
     private static final long RESIGN_NANOS = 5_000_000_000L;
 
     /// A removed node serves this much longer, so that a client that watches the decommission there sees it end.
@@ -56,6 +60,7 @@ public final class QuorateNode implements AutoCloseable {
     private final GarbageCollection garbageCollection;
     private final NodeRegistry registry;
     private final NodeMonitor monitor;
+    private final int clientSocketsMax;
     private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
     private final Promise<QuorateException> expelled = new Promise<>();
 
@@ -68,7 +73,7 @@ public final class QuorateNode implements AutoCloseable {
         this(machine, clusterId, nodes, faults, heap, heap.budget().connectionsMax());
     }
 
-    /// @param connectionsMax `max_connections`
+    /// @param connectionsMax `max_connections`, as far as the limit on open files allows
     public QuorateNode(
             Env machine,
             long clusterId,
@@ -110,10 +115,16 @@ public final class QuorateNode implements AutoCloseable {
             SharedHeap heap,
             int connectionsMax,
             StorageConfig storage) {
-        ClientLimits limits = new ClientLimits(heap.budget(), connectionsMax);
+        DataPermissions.restrict(Path.of(machine.disk().machinePath("")));
+        DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(heap.nodes());
+        ClientLimits limits =
+                new ClientLimits(heap.budget(), fitConnections(connectionsMax, descriptors));
+        clientSocketsMax = limits.connectionsMax() + descriptors.loginSockets();
         PlacementConfig placement = PlacementConfig.STANDARD;
         machine.network().serve(JoinService.DESCRIBE, (_, _) -> directory.map());
-        Founding founding = Founding.await(machine, directory, placement.replicas());
+        Founding founding =
+                Founding.await(
+                        boundTemporaryFiles(machine, descriptors), directory, placement.replicas());
         env = founding.env();
         raft = new RaftStore(env, RaftStoreConfig.standard(clusterId));
         TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), directory);
@@ -121,7 +132,9 @@ public final class QuorateNode implements AutoCloseable {
         Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));
         boolean rebuilds =
                 tso.meta().nodes().size() > 1 && StorageEngines.setAsideIfCorrupt(engineDirectory);
-        engine = StorageEngines.rocksWithin(engineDirectory, storage.memoryBytes());
+        engine =
+                StorageEngines.rocksWithin(
+                        engineDirectory, storage.memoryBytes(), descriptors.engineFiles());
         regions =
                 new RegionStore(
                         env,
@@ -175,6 +188,36 @@ public final class QuorateNode implements AutoCloseable {
         log.info("node started node={}", env.node());
     }
 
+    private static int fitConnections(int wanted, DescriptorBudget descriptors) {
+        if (descriptors.isTooLow()) {
+            log.warn(
+                    "the limit on open files is too low to run safely; raise it with ulimit -n limit={}",
+                    descriptors.limit());
+        }
+        if (wanted > descriptors.connections()) {
+            log.warn(
+                    "max_connections is lowered to fit the limit on open files; raise that with ulimit -n"
+                            + " wanted={} max_connections={} limit={}",
+                    wanted,
+                    descriptors.connections(),
+                    descriptors.limit());
+        }
+        return Math.min(wanted, descriptors.connections());
+    }
+
+    private static Env boundTemporaryFiles(Env machine, DescriptorBudget descriptors) {
+        return new MachineEnv(
+                machine.node(),
+                machine.clock(),
+                machine.random(),
+                new BoundedTemporaryFiles(
+                        machine.disk(), TEMPORARY_DIRECTORY, descriptors.temporaryFiles()),
+                machine.network(),
+                machine.tasks(),
+                machine.metrics(),
+                (_, reason, cause) -> machine.halt(reason, cause));
+    }
+
     /// Begins to serve PostgreSQL clients. Throws [java.net.BindException] when the port is taken.
     public void listen(InetSocketAddress address) {
         listen(address, null);
@@ -182,7 +225,7 @@ public final class QuorateNode implements AutoCloseable {
 
     /// @param tls null to offer clients none
     public void listen(InetSocketAddress address, @Nullable ClientTls tls) {
-        pgServer.set(PgServer.start(env, sql, address, tls));
+        pgServer.set(PgServer.start(env, sql, address, tls, clientSocketsMax));
     }
 
     /// Gives the first superuser a password before anybody logs in here.

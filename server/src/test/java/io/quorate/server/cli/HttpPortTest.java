@@ -25,7 +25,8 @@ final class HttpPortTest {
                                 LOOPBACK,
                                 new int[] {taken.getLocalPort(), 0},
                                 null,
-                                _ -> Response.text(200, ""))) {
+                                _ -> Response.text(200, ""),
+                                1)) {
             assertThat(port.address().getPort()).isNotEqualTo(taken.getLocalPort());
             assertThat(port.url()).isEqualTo("http://127.0.0.1:" + port.address().getPort());
         }

@@ -13,6 +13,11 @@ public record ClientLimits(HeapBudget heap, int connectionsMax) {
         }
     }
 
+    /// `superuser_reserved_connections`: 3 as in PostgreSQL, but at most a quarter of all.
+    public int superuserConnections() {
+        return Math.min(3, connectionsMax / 4);
+    }
+
     /// The defaults for a heap.
     public static ClientLimits of(HeapBudget heap) {
         return new ClientLimits(heap, heap.connectionsMax());

@@ -136,7 +136,9 @@ public final class SqlSession implements Session {
                                 "log_min_duration_statement",
                                 services.monitor().slowSetting(),
                                 "max_connections",
-                                Integer.toString(services.limits().connectionsMax())),
+                                Integer.toString(services.limits().connectionsMax()),
+                                "superuser_reserved_connections",
+                                Integer.toString(services.limits().superuserConnections())),
                         this::notice,
                         memory.state());
         roles = new SessionRoles(settings, this::newestSchema, login);

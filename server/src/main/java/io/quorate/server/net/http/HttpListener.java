@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.http.HttpContentCompressor;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.common.descriptor.DescriptorBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
@@ -28,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One HTTP port. With a certificate it takes both HTTP and HTTPS, and the handler decides what needs which.
 public final class HttpListener implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 256;
+    /// An evicted connection keeps its descriptor until the event loop's next round.
+    private static final int ACCEPTS_PER_ROUND = 4;
+
     private static final int RUNNING_REQUESTS_MAX = 64;
     private static final int BODY_BYTES_MAX = 16 << 10;
 
@@ -40,6 +44,7 @@ public final class HttpListener implements AutoCloseable {
     private final SequencedSet<Channel> connections = new LinkedHashSet<>();
 
     private final Semaphore running = new Semaphore(RUNNING_REQUESTS_MAX);
+    private final int connectionsMax;
     private final Channel listener;
 
     /// Binds to the address (port 0: any) and begins to accept.
@@ -50,11 +55,26 @@ public final class HttpListener implements AutoCloseable {
             @Nullable Supplier<SSLContext> tls,
             Function<Request, Response> handler)
             throws IOException {
+        this(address, tls, handler, DescriptorBudget.ofThisProcess(1).listenerSockets());
+    }
+
+    /// @param connectionsMax beyond this, the oldest is closed
+    public HttpListener(
+            InetSocketAddress address,
+            @Nullable Supplier<SSLContext> tls,
+            Function<Request, Response> handler,
+            int connectionsMax)
+            throws IOException {
+        this.connectionsMax = connectionsMax;
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop)
                         .channel(NioServerSocketChannel.class)
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new ServerChannelRecvByteBufAllocator()
+                                        .maxMessagesPerRead(ACCEPTS_PER_ROUND))
                         .childHandler(
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
@@ -86,7 +106,7 @@ public final class HttpListener implements AutoCloseable {
             SocketChannel channel,
             @Nullable Supplier<SSLContext> tls,
             Function<Request, Response> handler) {
-        if (connections.size() == CONNECTIONS_MAX) {
+        if (connections.size() == connectionsMax) {
             connections.removeFirst().close();
         }
         connections.add(channel);
