@@ -73,6 +73,9 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// The server ends the connection, and does not wait for a client that does not read.
     private volatile boolean isEnding;
 
+    /// Owned by the connection's thread.
+    private long sends;
+
     /// How long the client took for its last message.
     private long lastGapNanos;
 
@@ -162,6 +165,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// Sends what the buffer holds and empties it. Waits while the client does not keep up. Sending to
     /// a client that is gone does nothing: its end comes as a message.
     void send(ByteWriter buffer) {
+        sends++;
         for (int from = 0; from < buffer.length() && channel.isActive(); from += WRITE_BYTES_MAX) {
             ByteBuffer chunk =
                     ByteBuffer.wrap(
@@ -181,6 +185,11 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
             buffer.reset(FRESH_BUFFER_BYTES);
             output.release();
         }
+    }
+
+    /// How often a buffer has been sent.
+    long sends() {
+        return sends;
     }
 
     private void awaitWritable() {

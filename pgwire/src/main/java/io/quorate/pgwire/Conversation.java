@@ -1,5 +1,6 @@
 package io.quorate.pgwire;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
@@ -9,7 +10,6 @@ import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Portal.Outcome;
 import io.quorate.sql.api.Prepared;
-import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
@@ -37,6 +37,7 @@ final class Conversation {
     private final BooleanSupplier shuttingDown;
     private final Portals portals;
     private final CopyFlow copies;
+    private final RowDescriptions descriptions;
     private @Nullable Prepared unnamed;
     private boolean skipping;
 
@@ -48,6 +49,7 @@ final class Conversation {
             Session session,
             ConnectionIo io,
             ReplyWriter reply,
+            RowDescriptions descriptions,
             Map<String, String> reported,
             BooleanSupplier shuttingDown) {
         this.clock = clock;
@@ -55,6 +57,7 @@ final class Conversation {
         this.session = session;
         this.io = io;
         this.reply = reply;
+        this.descriptions = descriptions;
         this.reported = reported;
         portals = new Portals(session);
         copies = new CopyFlow(io, reply);
@@ -92,6 +95,12 @@ final class Conversation {
 
     /// Takes one message; false when the connection is over. A thrown QuorateException ends it too.
     boolean take(FrontendMessage message) {
+        if (message instanceof FrontendMessage.CopyData
+                || message instanceof FrontendMessage.CopyDone
+                || message instanceof FrontendMessage.CopyFail) {
+            // Left over from a COPY that failed. As in PostgreSQL, the session stays idle.
+            return true;
+        }
         idle = false;
         if (skipping && !endsSkipping(message)) {
             return true;
@@ -112,9 +121,8 @@ final class Conversation {
             }
             case FrontendMessage.CopyData _,
                     FrontendMessage.CopyDone _,
-                    FrontendMessage.CopyFail _ -> {
-                // Left over from a COPY that failed: PostgreSQL passes over them too.
-            }
+                    FrontendMessage.CopyFail _ ->
+                    throw Check.unreachable("ignored above");
             case FrontendMessage.FunctionCall _ -> functionCall();
             case FrontendMessage.Opening _ ->
                     throw new QuorateException(
@@ -170,10 +178,11 @@ final class Conversation {
     }
 
     private Outcome runSimple(Prepared prepared) {
+        descriptions.parsed(prepared);
         Portals.Entry bound = portals.bind("", prepared, List.of(), new boolean[0], Portals.TEXT);
         try (Portal portal = bound.portal()) {
             if (portal.returnsRows()) {
-                reply.rowDescription(portal.columns(), Portals.TEXT);
+                descriptions.write(prepared, portal.columns(), Portals.TEXT);
             }
             return run(bound, 0);
         }
@@ -227,9 +236,12 @@ final class Conversation {
         if (parse.statement().isEmpty()) {
             // The previous one must not survive a failure.
             unnamed = null;
-            unnamed = session.prepare(parse.sql(), parse.parameterTypes());
+            Prepared parsed = session.prepare(parse.sql(), parse.parameterTypes());
+            unnamed = parsed;
+            descriptions.parsed(parsed);
         } else {
-            session.prepare(parse.statement(), parse.sql(), parse.parameterTypes());
+            descriptions.parsed(
+                    session.prepare(parse.statement(), parse.sql(), parse.parameterTypes()));
         }
         reply.bare('1');
     }
@@ -260,6 +272,7 @@ final class Conversation {
                     bind.resultFormats(), prepared.columns().size(), "result formats", "columns");
         }
 
+        descriptions.bound(prepared, bind.resultFormats());
         boolean[] binary = new boolean[expected];
         for (int i = 0; i < expected; i++) {
             binary[i] = isBinary(bind.parameterFormats(), i);
@@ -290,7 +303,7 @@ final class Conversation {
         reply.parameterDescription(prepared.parameterTypes());
         Prepared current = session.revalidate(prepared);
         if (current.returnsRows()) {
-            reply.rowDescription(current.columns(), Portals.TEXT);
+            descriptions.write(current, current.columns(), Portals.TEXT);
         } else {
             reply.bare('n');
         }
@@ -300,7 +313,7 @@ final class Conversation {
         Portals.Entry bound = portals.require(name);
         requireDescribable(bound.portal().returnsRows());
         if (bound.portal().returnsRows()) {
-            reply.rowDescription(bound.portal().columns(), bound.resultFormats());
+            descriptions.write(bound.statement(), bound.portal().columns(), bound.resultFormats());
         } else {
             reply.bare('n');
         }
@@ -329,16 +342,16 @@ final class Conversation {
     /// Sends up to `rowsMax` rows, or carries out a whole COPY. The outcome is for [#complete].
     private Outcome run(Portals.Entry bound, int rowsMax) {
         Portal portal = bound.portal();
-        List<ResultColumn> columns = portal.columns();
         Outcome outcome =
                 portal.execute(
                         rowsMax,
                         values -> {
-                            reply.dataRow(columns, bound.resultFormats(), values);
+                            reply.dataRow(portal.columns(), bound.resultFormats(), values);
                             if (reply.buffer().length() >= FLUSH_BYTES) {
                                 io.send(reply.buffer());
                             }
                         });
+        descriptions.forget();
         sendNotices();
         return switch (outcome) {
             case Outcome.CopyIn copy -> new Outcome.Complete(copies.receive(copy.sink()));
@@ -370,6 +383,7 @@ final class Conversation {
 
     private void ready() {
         idle = true;
+        descriptions.forget();
         if (session.transactionStatus() == TransactionStatus.IDLE) {
             portals.closeAll();
         }

@@ -9,6 +9,8 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.Client;
+import io.quorate.sql.api.Prepared;
+import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.SqlEngine;
@@ -38,6 +40,7 @@ final class PgConnection implements Client {
     private final Supplier<CommitFaults> faults;
     private final int cancelKey;
     private final ReplyWriter reply = new ReplyWriter(new ByteWriter(8192));
+    private final RowDescriptions descriptions;
     private final Promise<Boolean> ended = new Promise<>();
     private volatile boolean shuttingDown;
     private volatile @Nullable Session current;
@@ -54,6 +57,7 @@ final class PgConnection implements Client {
         this.engine = engine;
         this.cancelKeys = cancelKeys;
         this.io = io;
+        descriptions = new RowDescriptions(reply, io::sends);
         this.authentication = authentication;
         byte[] secret = new byte[Integer.BYTES];
         env.random().nextSecret(secret);
@@ -91,6 +95,11 @@ final class PgConnection implements Client {
     @Override
     public void wake() {
         io.wake();
+    }
+
+    @Override
+    public boolean redescribe(Prepared statement, List<ResultColumn> columns) {
+        return descriptions.correct(statement, columns);
     }
 
     @Override
@@ -231,7 +240,14 @@ final class PgConnection implements Client {
 
     private void serve(Session session, Map<String, String> reported) {
         Conversation conversation =
-                new Conversation(env.clock(), session, io, reply, reported, () -> shuttingDown);
+                new Conversation(
+                        env.clock(),
+                        session,
+                        io,
+                        reply,
+                        descriptions,
+                        reported,
+                        () -> shuttingDown);
         try {
             boolean open = true;
             while (open) {

@@ -19,7 +19,8 @@ final class Portals {
     private final Map<String, Entry> bound = new LinkedHashMap<>();
 
     /// @param resultFormats none, one for all columns, or one per column
-    record Entry(Portal portal, int[] resultFormats) {}
+    /// @param statement null for a cursor
+    record Entry(Portal portal, @Nullable Prepared statement, int[] resultFormats) {}
 
     Portals(Session session) {
         this.session = session;
@@ -35,7 +36,8 @@ final class Portals {
         if (name.isEmpty()) {
             close(name);
         }
-        Entry entry = new Entry(session.bind(name, prepared, values, binary), resultFormats);
+        Entry entry =
+                new Entry(session.bind(name, prepared, values, binary), prepared, resultFormats);
         bound.put(name, entry);
         return entry;
     }
@@ -73,6 +75,6 @@ final class Portals {
             return entry;
         }
         Portal cursor = session.portal(name);
-        return cursor == null ? null : new Entry(cursor, TEXT);
+        return cursor == null ? null : new Entry(cursor, null, TEXT);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sql.api;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Who a session is for.
@@ -32,6 +33,12 @@ public interface Client {
 
     /// Says that [Session#takeNotifications] has news. From any thread; does not block.
     default void wake() {}
+
+    /// A schema change has given a statement other result columns before it returned a row. True if the client can still
+    /// be told of the new ones; otherwise the statement fails.
+    default boolean redescribe(Prepared statement, List<ResultColumn> columns) {
+        return false;
+    }
 
     /// A transaction block that has written is about to commit. An error rolls it back. For fault injection.
     default void beforeCommit() {}

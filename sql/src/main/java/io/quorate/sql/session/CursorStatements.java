@@ -38,7 +38,8 @@ final class CursorStatements {
                     "DECLARE CURSOR can only be used in transaction blocks");
         }
         cursors.requireFree(name);
-        StatementHandle statement = session.prepare(text, declare.query(), new ArrayList<>(types));
+        StatementHandle statement =
+                session.prepare(text, declare.query(), new ArrayList<>(types)).asInner();
         session.memory().shareTree(statement);
         RowPortal query = session.measured(statement, values, null);
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());

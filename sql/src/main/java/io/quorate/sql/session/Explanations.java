@@ -121,7 +121,8 @@ final class Explanations {
         StatementHandle handle =
                 types.isEmpty()
                         ? handle(explain, options)
-                        : session.prepare("", explain.statement(), new ArrayList<>(types));
+                        : session.prepare("", explain.statement(), new ArrayList<>(types))
+                                .asInner();
         @Nullable Object[] values =
                 explain.statement() instanceof UtilityStatement.Execute execute
                         ? prepared.valuesOf(execute, handle)
@@ -179,7 +180,8 @@ final class Explanations {
         }
         StatementHandle known =
                 options.measures() && options.sums() ? session.known(explain.sent()) : null;
-        return known == null ? session.prepare("", explain.statement(), List.of()) : known;
+        return (known == null ? session.prepare("", explain.statement(), List.of()) : known)
+                .asInner();
     }
 
     private static String source(StatementHandle handle, CompiledPlan plan) {

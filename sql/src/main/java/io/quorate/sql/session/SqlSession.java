@@ -15,6 +15,7 @@ import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
@@ -322,10 +323,6 @@ public final class SqlSession implements Session {
     public Prepared prepare(ScriptStatement statement) {
         if (statement instanceof Parsed sent) {
             inImplicitBlock = !sent.alone();
-            if (inImplicitBlock) {
-                // Many statements do too little to look for a cancel themselves.
-                Cancellation.check();
-            }
             limitTime();
         }
         StatementHandle handle =
@@ -798,7 +795,9 @@ public final class SqlSession implements Session {
             return known;
         }
         CompiledPlan plan = planUnchecked(handle.statement(), schema, declaredOf(handle));
-        if (!handle.hasColumns(plan.physical().columns())) {
+        List<OutputColumn> columns = plan.physical().columns();
+        if (!handle.hasColumns(columns)
+                && !handle.changeColumns(this, columns, activity.client())) {
             throw new QuorateException(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "cached plan must not change result type")

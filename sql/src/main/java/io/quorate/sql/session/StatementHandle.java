@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Prepared;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.api.Session.ScriptStatement;
@@ -28,7 +29,7 @@ final class StatementHandle implements Prepared, ScriptStatement {
     private final String text;
     private final List<@Nullable SqlType> declaredTypes;
     private final boolean returnsRows;
-    private final List<ResultColumn> columns;
+    private List<ResultColumn> columns;
     private final @Nullable Object[] literals;
     private @Nullable CachedPlan known;
     private List<SqlType> parameterTypes = List.of();
@@ -43,6 +44,9 @@ final class StatementHandle implements Prepared, ScriptStatement {
 
     /// For plans of single runs; null until one is made.
     private @Nullable BoundStatement bound;
+
+    /// Whether it belongs to another statement, and nobody has its columns before it runs.
+    private boolean isInner;
 
     private boolean hasPlan;
     private boolean writes;
@@ -319,6 +323,21 @@ final class StatementHandle implements Prepared, ScriptStatement {
     @Override
     public boolean isEmpty() {
         return statement == null && text.isEmpty();
+    }
+
+    StatementHandle asInner() {
+        isInner = true;
+        return this;
+    }
+
+    /// Takes the columns of a new plan; false if the client relies on the old ones.
+    boolean changeColumns(SqlSession session, List<OutputColumn> outputs, Client client) {
+        List<ResultColumn> changed = columnsOf(session, outputs);
+        if (!isInner && !client.redescribe(this, changed)) {
+            return false;
+        }
+        columns = changed;
+        return true;
     }
 
     /// Whether another plan's columns are what clients were told of.

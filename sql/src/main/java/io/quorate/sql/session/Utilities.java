@@ -1,5 +1,6 @@
 package io.quorate.sql.session;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
@@ -132,6 +133,8 @@ final class Utilities {
     UtilityResult run(StatementHandle handle, @Nullable Object[] values) {
         Statement statement = handle.statement();
         if (!endsFailure(statement)) {
+            // Many of these do too little to look for a cancel themselves.
+            Cancellation.check();
             transactions.requireUsable();
         }
         if (transactions.isReadOnly()

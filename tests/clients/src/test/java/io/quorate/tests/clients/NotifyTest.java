@@ -3,6 +3,7 @@ package io.quorate.tests.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -72,6 +73,22 @@ class NotifyTest {
             assertThat(received.getParameter()).isEqualTo("é");
             assertThat(received.getPID())
                     .isEqualTo(sender.unwrap(PGConnection.class).getBackendPID());
+        }
+    }
+
+    @Test
+    void theRestOfAFailedCopyLeavesAListenerIdle() throws SQLException {
+        try (Connection listener = connect(0);
+                Connection sender = connect(1)) {
+            Rows.execute(listener, "CREATE TABLE uncopied (id int); LISTEN after_copy");
+            String rows = "wrong\n" + "1\n".repeat(100_000);
+            assertThatThrownBy(() ->
+                            listener.unwrap(PGConnection.class)
+                                    .getCopyAPI()
+                                    .copyIn("COPY uncopied FROM STDIN", new StringReader(rows)))
+                    .isInstanceOf(SQLException.class);
+            Rows.execute(sender, "NOTIFY after_copy, 'late'");
+            assertThat(listener.unwrap(PGConnection.class).getNotifications(20_000)).hasSize(1);
         }
     }
 
