@@ -8,6 +8,10 @@ public record CheckDescriptor(long oid, String name, String expressionSql, boole
         this(oid, name, expressionSql, true);
     }
 
+    public CheckDescriptor withOid(long newOid) {
+        return new CheckDescriptor(newOid, name, expressionSql, validated);
+    }
+
     public CheckDescriptor withName(String newName) {
         return new CheckDescriptor(oid, newName, expressionSql, validated);
     }

@@ -61,6 +61,10 @@ public record ForeignKeyDescriptor(
         return RecordCopy.of(this).set(ForeignKeyDescriptor::deferral).to(newDeferral).build();
     }
 
+    public ForeignKeyDescriptor withOid(long newOid) {
+        return RecordCopy.of(this).set(ForeignKeyDescriptor::oid).to(newOid).build();
+    }
+
     public ForeignKeyDescriptor withName(String newName) {
         return RecordCopy.of(this).set(ForeignKeyDescriptor::name).to(newName).build();
     }

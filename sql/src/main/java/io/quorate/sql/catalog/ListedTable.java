@@ -37,6 +37,22 @@ public record ListedTable(
         return lister.listed();
     }
 
+    /// A table or one of its partitions, followed by the partitions below it.
+    public static List<ListedTable> subtree(Schema schema, TableDescriptor stored, long root) {
+        Lister lister = new Lister(schema, new ArrayList<>(), new HashSet<>(), new HashSet<>());
+        lister.add(stored);
+        Set<Long> oids = new HashSet<>(Set.of(root));
+        List<ListedTable> found = new ArrayList<>();
+        for (ListedTable each : lister.listed()) {
+            TablePart part = each.part();
+            if (each.table().oid() == root || (part != null && oids.contains(part.parent()))) {
+                oids.add(each.table().oid());
+                found.add(each);
+            }
+        }
+        return found;
+    }
+
     /// The descriptors of [#all].
     public static List<TableDescriptor> tables(Schema schema) {
         return all(schema).stream().map(ListedTable::table).toList();

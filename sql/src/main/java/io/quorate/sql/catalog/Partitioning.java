@@ -119,24 +119,6 @@ public record Partitioning(Strategy strategy, List<String> keys, List<Partition>
         return withPartitions(all);
     }
 
-    /// For a table whose columns have other numbers.
-    public Partitioning mapColumns(UnaryOperator<Integer> number) {
-        List<Partition> all = new ArrayList<>();
-        for (Partition each : partitions) {
-            Partitioning parts = each.parts();
-            all.add(
-                    new Partition(
-                            each.oid(),
-                            each.schema(),
-                            each.name(),
-                            each.bound(),
-                            each.columnIds().stream().map(number).toList(),
-                            parts == null ? null : parts.mapColumns(number),
-                            each.indexes()));
-        }
-        return withPartitions(all);
-    }
-
     /// With every expression of a key changed.
     public Partitioning mapKeys(UnaryOperator<String> change) {
         List<Partition> all = new ArrayList<>();

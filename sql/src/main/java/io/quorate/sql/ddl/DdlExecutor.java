@@ -27,6 +27,7 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
+import io.quorate.sql.ddl.table.OnlyClause;
 import io.quorate.sql.ddl.table.PartitionBounds;
 import io.quorate.sql.ddl.table.PartitionChanges;
 import io.quorate.sql.ddl.table.PartitionIndexes;
@@ -78,8 +79,8 @@ public final class DdlExecutor {
         views = new Views(meta);
         materialized = new MaterializedViews(meta);
         types = new UserTypes(meta);
-        partitions = new PartitionChanges(meta);
         indexes = new IndexChanges(meta);
+        partitions = new PartitionChanges(meta, indexes);
         tables = new TableChanges(meta, indexes, new RegionAdmin(manager.env(), regions, meta));
     }
 
@@ -108,6 +109,12 @@ public final class DdlExecutor {
             throw new QuorateException(ErrorCode.DUPLICATE_TABLE, message);
         }
         TableReplicas.refuseOfTemporary(schemaName, replicas);
+        if (statement.onCommit() != TableStatement.OnCommit.NONE
+                && !Schema.isTemporary(schemaName)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "ON COMMIT can only be used on temporary tables");
+        }
         if (statement.partitionOf() != null) {
             if (replicas > 0) {
                 throw DdlErrors.unsupported(
@@ -133,14 +140,7 @@ public final class DdlExecutor {
         }
         TableDescriptor table = parted(builder.build(), statement.partitionBy(), session);
         changes.create(table);
-        if (statement.onCommit() != TableStatement.OnCommit.NONE) {
-            if (!Schema.isTemporary(schemaName)) {
-                throw new QuorateException(
-                        ErrorCode.INVALID_TABLE_DEFINITION,
-                        "ON COMMIT can only be used on temporary tables");
-            }
-            changes.temporary().setOnCommit(table, statement.onCommit());
-        }
+        changes.temporary().setOnCommit(table.oid(), statement.onCommit());
         builder.sequences().forEach(changes::put);
         // Expressions may name the table and its sequences, so they are bound once those exist.
         TableDescriptor bound =
@@ -214,34 +214,29 @@ public final class DdlExecutor {
             Ownership.change(statement.kind(), statement.name(), change.owner(), session);
             return;
         }
-        if (statement.actions().getFirst() instanceof AlterAction.AttachPartition attach) {
-            Ownership.keep(
-                    attach.table(),
-                    session,
-                    () -> partitions.attach(attach, statement.name(), session));
-            return;
-        }
-        if (statement.actions().getFirst() instanceof AlterAction.DetachPartition detach) {
-            Ownership.keep(
-                    detach.table(),
-                    session,
-                    () ->
-                            partitions.detach(
-                                    detach,
-                                    statement.name(),
-                                    table -> createTable(table, session),
-                                    session));
-            return;
-        }
         if (statement.actions().getFirst() instanceof AlterAction.AttachIndex attach) {
             new PartitionIndexes(indexes, session).attach(statement.name(), attach.index());
             return;
+        }
+        if (statement.only()
+                && Relations.find(statement.name(), session) instanceof TableDescriptor table) {
+            statement.actions().forEach(action -> OnlyClause.check(action, table, session));
         }
         for (List<AlterAction> step : TableChanges.steps(statement.actions())) {
             boolean found =
                     switch (step.getFirst()) {
                         case AlterAction.RenameTo rename ->
                                 Renames.rename(statement.kind(), statement.name(), rename, session);
+                        case AlterAction.AttachPartition attach
+                                when Relations.find(statement.name(), session) != null -> {
+                            partitions.attach(attach, statement.name(), session);
+                            yield true;
+                        }
+                        case AlterAction.DetachPartition detach
+                                when Relations.find(statement.name(), session) != null -> {
+                            partitions.detach(detach, statement.name(), session);
+                            yield true;
+                        }
                         case AlterAction.SetSchema set ->
                                 Namespaces.move(
                                         statement.kind(), statement.name(), set.schema(), session);

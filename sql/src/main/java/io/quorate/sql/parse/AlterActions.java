@@ -64,9 +64,10 @@ final class AlterActions {
         }
         if (tokens.accept("detach", "partition")) {
             QualifiedName child = grammar.names.qualified();
-            if (!tokens.accept("concurrently")) {
-                tokens.accept("finalize");
+            if (tokens.accept("finalize")) {
+                return new AlterAction.Unsupported("DETACH PARTITION FINALIZE", position);
             }
+            tokens.accept("concurrently");
             return new AlterAction.DetachPartition(child, position);
         }
         return placement(position);

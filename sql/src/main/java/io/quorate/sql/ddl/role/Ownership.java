@@ -8,7 +8,6 @@ import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.access.Securable;
 import io.quorate.sql.access.StatementPrivileges;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
@@ -17,7 +16,6 @@ import io.quorate.sql.catalog.RoleDescriptor.DefaultRights;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TablePart;
-import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
@@ -100,28 +98,6 @@ public final class Ownership {
             case DATABASE -> schema.catalog().database(oid) != null;
             case FUNCTION -> true;
         };
-    }
-
-    /// Runs a change that makes a relation anew under its name, such as ATTACH PARTITION, and keeps its owner and the
-    /// privileges on it as a whole.
-    public static void keep(QualifiedName name, DdlSession session, Runnable change) {
-        SchemaTransaction changes = session.changes();
-        Relation before = Relations.find(name, session);
-        long owner = before == null ? 0 : Acls.owner(changes.known(), before.oid());
-        List<Grant> grants = before == null ? null : Acls.explicit(changes.known(), before.oid());
-        change.run();
-        Relation after = Relations.find(name, session);
-        if (before != null && after != null && !Schema.isTemporary(after.schema())) {
-            changes.put(
-                    new RightsDescriptor(
-                            after.oid(),
-                            owner,
-                            grants == null
-                                    ? null
-                                    : grants.stream()
-                                            .filter(grant -> grant.column() == 0)
-                                            .toList()));
-        }
     }
 
     /// ALTER … OWNER TO.

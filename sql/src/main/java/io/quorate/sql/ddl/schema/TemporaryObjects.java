@@ -127,9 +127,19 @@ public final class TemporaryObjects {
         current = new State(objects, current.onCommit());
     }
 
-    public void setOnCommit(TableDescriptor table, OnCommit action) {
+    /// What ON COMMIT says for a table or partition.
+    public OnCommit onCommit(long relation) {
+        return current.onCommit().getOrDefault(relation, OnCommit.PRESERVE_ROWS);
+    }
+
+    /// For a new table, which may be filled as it is made. That of a partition counts once it is detached.
+    public void setOnCommit(long relation, OnCommit action) {
+        if (action == OnCommit.NONE || action == onCommit(relation)) {
+            return;
+        }
+        written.add(relation);
         Map<Long, OnCommit> actions = new TreeMap<>(current.onCommit());
-        actions.put(table.oid(), action);
+        actions.put(relation, action);
         current = new State(current.objects(), actions);
     }
 

@@ -1,24 +1,26 @@
 package io.quorate.sql.ddl.table;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
-import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.Partitioning.Bound;
 import io.quorate.sql.catalog.Partitioning.Partition;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TableDraft;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
@@ -28,13 +30,15 @@ import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.CreateTable;
+import io.quorate.sql.parse.ast.TableStatement.OnCommit;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,16 +48,24 @@ import org.jspecify.annotations.Nullable;
 /// when a partition is dropped.
 public final class PartitionChanges {
     private final ClusterMeta meta;
+    private final IndexChanges indexes;
 
     /// What is parted: a table, or a partition of one.
     ///
     /// @param oid of either
     /// @param condition that holds for its rows
+    /// @param columnIds as [Partition#columnIds]
     private record Parted(
-            TableDescriptor table, long oid, String name, Partitioning parts, String condition) {}
+            TableDescriptor table,
+            long oid,
+            String name,
+            Partitioning parts,
+            String condition,
+            List<Integer> columnIds) {}
 
-    public PartitionChanges(ClusterMeta meta) {
+    public PartitionChanges(ClusterMeta meta, IndexChanges indexes) {
         this.meta = meta;
+        this.indexes = indexes;
     }
 
     /// CREATE TABLE … PARTITION OF.
@@ -86,32 +98,37 @@ public final class PartitionChanges {
         TableStatement.PartitionBy by = statement.partitionBy();
         Partitioning parts =
                 by == null ? null : PartitionBounds.partitioning(by, now.table(), session);
+        if (parts == null || statement.onCommit() == OnCommit.DROP) {
+            AttachRules.requireOnCommitOf(now.table(), statement.onCommit(), session);
+        }
+        long oid = meta.allocateIds(1);
         TableDescriptor changed =
-                with(
-                        now,
-                        new Partition(meta.allocateIds(1), schema, name, bound, List.of(), parts));
+                with(now, new Partition(oid, schema, name, bound, now.columnIds(), parts));
         checkKeys(changed);
         session.changes().put(changed);
+        session.changes().temporary().setOnCommit(oid, statement.onCommit());
+        rebuildKeysOfDefault(changed, now.oid(), session);
     }
 
     /// ALTER TABLE … ATTACH PARTITION: the rows of a table move to where those of its new parent are.
     public void attach(AlterAction.AttachPartition attach, QualifiedName name, DdlSession session) {
         Parted parent = parted(name, session);
-        TableDescriptor found = Relations.findTable(attach.table(), session);
-        if (found == null) {
+        TableDescriptor old = Relations.findTable(attach.table(), session);
+        if (old == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE,
                     "relation \"" + attach.table().last() + "\" does not exist");
         }
-        refuseOtherPersistence(found, parent);
-        refuseUnlike(found, parent.table(), session);
-        SchemaTransaction changes = session.changes();
-        changes.takeOver(List.of(parent.table(), found));
-        TableDescriptor old = TableChanges.current(changes, found);
-        Parted now = parted(name, session);
+        AttachRules rules = new AttachRules(old, parent.table(), parent.name(), session);
+        rules.requireAlike();
         Bound bound =
-                new PartitionBounds(now.table(), now.parts(), session)
+                new PartitionBounds(parent.table(), parent.parts(), session)
                         .bound(old.name(), attach.bound());
+        rules.refuseLosses(parent.parts(), bound);
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(parent.table(), old));
+        changes.put(rules.withSerialDefaults(TableChanges.current(changes, parent.table())));
+        Parted now = parted(name, session);
         String fits = now.condition() + now.parts().conditionOf(bound);
         if (session.firstRow("SELECT 1 FROM " + named(old) + " WHERE NOT (" + fits + ")") != null) {
             throw new QuorateException(
@@ -121,16 +138,16 @@ public final class PartitionChanges {
                             + "\" is violated by some row");
         }
         refuseRowsByDefault(now, bound, session);
+        PartitionHandover handover = new PartitionHandover(old, old.oid(), indexes, session);
         // Its partitions have the names that they will have.
         TableDescriptor aside =
-                old.change().name(old.name() + " " + old.oid()).partitioning(null).build();
+                TableChanges.current(changes, old)
+                        .change()
+                        .name(old.name() + " " + old.oid())
+                        .partitioning(null)
+                        .build();
         changes.put(aside);
         long oid = meta.allocateIds(1);
-        List<Integer> order = new ArrayList<>();
-        for (ColumnDescriptor column : old.visibleColumns()) {
-            order.add(ColumnChanges.columnOf(now.table(), column.name()).id());
-        }
-        Partitioning parts = old.partitioning();
         TableDescriptor grown =
                 with(
                         now,
@@ -139,91 +156,23 @@ public final class PartitionChanges {
                                 old.schema(),
                                 old.name(),
                                 bound,
-                                order,
-                                parts == null ? null : renumbered(parts, old, now.table())));
+                                idsIn(now.table(), old.visibleColumns()),
+                                moved(old.partitioning(), old, now.table())));
         checkKeys(grown);
         changes.put(grown);
-        session.change(
-                insertionInto(now.table())
-                        + "SELECT "
-                        + columns(now.table())
-                        + " FROM "
-                        + named(aside));
-        TablePart part =
-                TablePart.of(grown).stream()
-                        .filter(each -> each.oid() == oid)
-                        .findAny()
-                        .orElseThrow();
-        handOver(old, part, changes);
-        ViewDependencies.redirect(old, part, session);
+        rebuildKeysOfDefault(grown, now.oid(), session);
+        changes.temporary().setOnCommit(oid, changes.temporary().onCommit(old.oid()));
+        changes.temporary().wrote(grown);
+        session.change(insertionInto(grown) + "SELECT " + columns(grown) + " FROM " + named(aside));
+        ViewDependencies.redirect(
+                old, Check.present(changes.known().relation(oid), "it was attached"), session);
         changes.remove(aside);
         ViewDependencies.redirectPartitions(old, grown, session);
-    }
-
-    /// A partition's rows are stored in its parent, and would end with the parent's session or outlive their own.
-    private static void refuseOtherPersistence(TableDescriptor table, Parted parent) {
-        if (table.query() != null) {
-            throw new QuorateException(
-                            ErrorCode.WRONG_OBJECT_TYPE,
-                            "ALTER action ATTACH PARTITION cannot be performed on relation \"%s\""
-                                    .formatted(table.name()))
-                    .withDetail("This operation is not supported for materialized views.");
-        }
-        boolean isTemporary = Schema.isTemporary(table.schema());
-        if (isTemporary != Schema.isTemporary(parent.table().schema())) {
-            throw new QuorateException(
-                    ErrorCode.WRONG_OBJECT_TYPE,
-                    "cannot attach a %s relation as partition of %s relation \"%s\""
-                            .formatted(
-                                    isTemporary ? "temporary" : "permanent",
-                                    isTemporary ? "permanent" : "temporary",
-                                    parent.name()));
-        }
-    }
-
-    /// The partition has a new oid, but the table's owner, privileges and comments.
-    private static void handOver(TableDescriptor old, TablePart part, SchemaTransaction changes) {
-        Schema schema = changes.open();
-        List<Integer> ids = old.visibleColumns().stream().map(ColumnDescriptor::id).toList();
-        RightsDescriptor rights = schema.rights(old.oid());
-        if (rights != null) {
-            List<RightsDescriptor.Grant> grants = rights.grants();
-            changes.put(
-                    new RightsDescriptor(
-                            part.oid(),
-                            rights.owner(),
-                            grants == null
-                                    ? null
-                                    : grants.stream()
-                                            .map(each ->
-                                                    new RightsDescriptor.Grant(
-                                                            each.grantee(),
-                                                            each.grantor(),
-                                                            ids.indexOf(each.column()) + 1,
-                                                            each.rights(),
-                                                            each.grantable()))
-                                            .toList()));
-        }
-        schema.comments()
-                .forEach((target, text) -> {
-                    if (target.classOid() == CommentTarget.RELATION
-                            && target.objectOid() == old.oid()) {
-                        changes.comment(
-                                new CommentTarget(
-                                        CommentTarget.RELATION,
-                                        part.oid(),
-                                        ids.indexOf(target.subId()) + 1),
-                                text);
-                    }
-                });
+        handover.to(grown, oid);
     }
 
     /// ALTER TABLE … DETACH PARTITION: its rows move into a table of their own.
-    public void detach(
-            AlterAction.DetachPartition detach,
-            QualifiedName name,
-            Function<CreateTable, @Nullable TableDescriptor> createTable,
-            DdlSession session) {
+    public void detach(AlterAction.DetachPartition detach, QualifiedName name, DdlSession session) {
         Parted parent = parted(name, session);
         Relation found = Relations.find(detach.table(), session);
         if (!(found instanceof TablePart part) || part.parent() != parent.oid()) {
@@ -236,51 +185,131 @@ public final class PartitionChanges {
                             + "\"");
         }
         refuseReferred(part, session);
-        session.changes().takeOver(List.of(part.table()));
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(List.of(part.table()));
+        // Nobody may go on deleting what the new table will refer to without looking there.
+        changes.blockWrites(
+                part.table().foreignKeys().stream().map(key -> referenced(key, changes)).toList());
+        PartitionHandover handover =
+                new PartitionHandover(part.table(), part.oid(), indexes, session);
         TableDescriptor table = without(part, session);
-        TableStatement made =
-                (TableStatement)
-                        Parser.parseStatement(
-                                "CREATE TABLE "
-                                        + named(part)
-                                        + " (LIKE "
-                                        + named(table)
-                                        + " INCLUDING ALL)");
-        TableDescriptor own = Objects.requireNonNull(createTable.apply((CreateTable) made));
-        List<ColumnDescriptor> columns = new ArrayList<>();
-        part.columns().forEach(column -> columns.add(ColumnChanges.columnOf(own, column.name())));
-        columns.addAll(own.columns().subList(columns.size(), own.columns().size()));
-        Partitioning parts = part.partition().parts();
-        session.changes()
-                .put(
-                        own.change()
-                                .columns(columns)
-                                .partitioning(parts == null ? null : renumbered(parts, table, own))
-                                .build());
+        TableDescriptor own = asTable(handover.original(), part, changes.known());
+        // The constraints follow the rows, which need not satisfy a check that is NOT VALID.
+        changes.create(own.withChecks(List.of()).withForeignKeys(List.of()));
+        TemporaryObjects temporary = changes.temporary();
+        temporary.setOnCommit(
+                own.oid(),
+                temporary.onCommit(table.oid()) == OnCommit.DELETE_ROWS
+                        ? OnCommit.DELETE_ROWS
+                        : temporary.onCommit(part.oid()));
         ViewDependencies.redirect(part, own, session);
-        ViewDependencies.redirectPartitions(
-                part.table(), TableChanges.current(session.changes(), own), session);
+        ViewDependencies.redirectPartitions(part.table(), own, session);
         session.change(
                 "WITH gone AS (DELETE FROM "
                         + named(table)
                         + " WHERE "
                         + part.condition()
                         + " RETURNING "
-                        + columns(table)
+                        + columns(own)
                         + ") "
                         + insertionInto(own)
                         + "SELECT * FROM gone");
+        changes.put(
+                TableChanges.current(changes, own)
+                        .withChecks(own.checks())
+                        .withForeignKeys(own.foreignKeys()));
+        for (ForeignKeyDescriptor key : own.foreignKeys()) {
+            // A deferred check would look for these rows in the table that they have left.
+            if (key.deferral().isDeferrable()) {
+                ForeignKeys.validate(key, own, referenced(key, changes), session);
+            }
+        }
+        handover.to(own, own.oid());
+        rebuildKeysOfDefault(table, parent.oid(), session);
+    }
+
+    private static TableDescriptor referenced(ForeignKeyDescriptor key, SchemaTransaction changes) {
+        return Check.present(
+                changes.known().table(key.referencedTable()), "a referenced table exists");
+    }
+
+    /// An empty table with the columns, constraints and indexes that the catalog lists for a partition.
+    private TableDescriptor asTable(TableDescriptor listed, TablePart part, Schema schema) {
+        IndexDescriptor primary = TableBuilder.hiddenPrimary(1);
+        List<IndexDescriptor> secondary = new ArrayList<>();
+        for (IndexDescriptor index : listed.validIndexes()) {
+            if (index.columnIds().isEmpty()) {
+                continue;
+            }
+            IndexDescriptor copy =
+                    index.copyAs(
+                            meta.allocateIds(1),
+                            new ObjectNames(schema).take(part.schema(), index.name()));
+            if (index.primary()) {
+                primary = copy.asConstraint(index.name(), true);
+            } else {
+                secondary.add(
+                        index.constraint() == null ? copy : copy.asConstraint(index.name(), false));
+            }
+        }
+        List<Integer> key = primary.columnIds();
+        TableDescriptor table =
+                new TableDraft(meta.allocateIds(1), part.schema(), part.name())
+                        .columns(
+                                listed.columns().stream()
+                                        .map(column ->
+                                                column.withMissing(null)
+                                                        .withNotNull(
+                                                                column.notNull()
+                                                                        || key.contains(
+                                                                                column.id())))
+                                        .toList())
+                        .primary(primary)
+                        .secondary(secondary)
+                        .checks(
+                                listed.checks().stream()
+                                        .map(check -> check.withOid(meta.allocateIds(1)))
+                                        .toList())
+                        .foreignKeys(
+                                listed.foreignKeys().stream()
+                                        .map(each -> each.withOid(meta.allocateIds(1)))
+                                        .toList())
+                        .replicas(part.table().replicas())
+                        .build()
+                        .withoutUnusedColumns()
+                        .withStorage(meta.allocateIds(1));
+        return table.change()
+                .partitioning(moved(listed.partitioning(), part.table(), table))
+                .build();
+    }
+
+    /// The bound of a default partition changes with its siblings, and a unique index of its own has that bound as
+    /// its predicate.
+    ///
+    /// @param parent the oid of the table or partition that has gained or lost a partition
+    private void rebuildKeysOfDefault(TableDescriptor stored, long parent, DdlSession session) {
+        TableDescriptor table = TableChanges.current(session.changes(), stored);
+        for (TablePart part : TablePart.of(table)) {
+            if (part.parent() != parent || !(part.partition().bound() instanceof Bound.Default)) {
+                continue;
+            }
+            Set<Long> own = PartitionIndexes.ownOf(Stream.of(part.partition()));
+            if (table.secondary().stream()
+                    .anyMatch(index -> index.unique() && own.contains(index.oid()))) {
+                PartitionHandover handover =
+                        new PartitionHandover(table, part.oid(), indexes, session);
+                session.changes().put(PartitionIndexes.without(table, own));
+                handover.to(table, part.oid());
+            }
+        }
     }
 
     /// Takes a partition away, and the rows that were in it.
     public void drop(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         TableDescriptor table = without(part, session);
-        session.changes()
-                .put(
-                        PartitionIndexes.without(
-                                table, PartitionIndexes.ownOf(Stream.of(part.partition()))));
         session.change("DELETE FROM " + named(table) + " WHERE " + part.condition());
+        rebuildKeysOfDefault(table, part.parent(), session);
     }
 
     /// An index on a partition is one of its table over the rows that are in it.
@@ -398,7 +427,8 @@ public final class PartitionChanges {
     private static void refuseReferred(TablePart part, DdlSession session) {
         if (!session.changes().known().referencesTo(part.table()).isEmpty()) {
             throw DdlErrors.unsupported(
-                    "taking away a partition of a table that foreign keys refer to", 0);
+                            "taking away a partition of a table that foreign keys refer to", 0)
+                    .withHint("Drop those foreign keys first, and add them again afterwards.");
         }
     }
 
@@ -422,93 +452,29 @@ public final class PartitionChanges {
         }
     }
 
-    /// A table can become a partition if nothing but its rows tells it from its new parent.
-    private static void refuseUnlike(
-            TableDescriptor table, TableDescriptor parent, DdlSession session) {
-        if (table.oid() == parent.oid()) {
-            throw new QuorateException(
-                            ErrorCode.DUPLICATE_TABLE, "circular inheritance not allowed")
-                    .withDetail(
-                            "\""
-                                    + parent.name()
-                                    + "\" is already a child of \""
-                                    + table.name()
-                                    + "\".");
+    /// Partitions of one table as those of another, whose columns have the same names. They keep their order of
+    /// columns; their indexes are left to [PartitionHandover].
+    private static @Nullable Partitioning moved(
+            @Nullable Partitioning parts, TableDescriptor from, TableDescriptor to) {
+        if (parts == null) {
+            return null;
         }
-        for (ColumnDescriptor column : table.visibleColumns()) {
-            if (parent.column(column.name()) == null) {
-                throw unlike(
-                        "table \""
-                                + table.name()
-                                + "\" contains column \""
-                                + column.name()
-                                + "\" not found in parent \""
-                                + parent.name()
-                                + "\"");
-            }
-        }
-        for (ColumnDescriptor column : parent.visibleColumns()) {
-            ColumnDescriptor own = table.column(column.name());
-            if (own == null) {
-                throw unlike("child table is missing column \"" + column.name() + "\"");
-            }
-            if (!own.type().equals(column.type())) {
-                throw unlike(
-                        "child table \""
-                                + table.name()
-                                + "\" has different type for column \""
-                                + column.name()
-                                + "\"");
-            }
-            if (column.notNull() && !own.notNull()) {
-                throw unlike(
-                        "column \"" + column.name() + "\" in child table must be marked NOT NULL");
-            }
-        }
-        List<String> conditions =
-                table.checks().stream().map(CheckDescriptor::expressionSql).toList();
-        for (CheckDescriptor check : parent.checks()) {
-            if (!conditions.contains(check.expressionSql())) {
-                throw unlike("child table is missing constraint \"" + check.name() + "\"");
-            }
-        }
-        Schema schema = session.changes().known();
-        if (conditions.size() > parent.checks().size()
-                || !hasKeysOf(table, parent)
-                || !schema.referencesTo(table).isEmpty()) {
-            throw DdlErrors.unsupported(
-                    "attaching a table with constraints of its own, or that a foreign key refers to",
-                    0);
-        }
+        Map<Long, List<Integer>> orders = new HashMap<>();
+        TablePart.of(from).forEach(part -> orders.put(part.oid(), idsIn(to, part.columns())));
+        return parts.mapPartitions(each ->
+                new Partition(
+                        each.oid(),
+                        each.schema(),
+                        each.name(),
+                        each.bound(),
+                        Check.present(orders.get(each.oid()), "it is a partition of the table"),
+                        each.parts()));
     }
 
-    /// Whether its parent has every foreign key of a table.
-    private static boolean hasKeysOf(TableDescriptor table, TableDescriptor parent) {
-        List<String> keys =
-                parent.foreignKeys().stream().map(key -> described(key, parent)).toList();
-        return table.foreignKeys().stream().allMatch(key -> keys.contains(described(key, table)));
-    }
-
-    private static String described(ForeignKeyDescriptor key, TableDescriptor table) {
-        List<Object> parts = new ArrayList<>();
-        for (int id : key.columnIds()) {
-            parts.add(table.columns().get(table.positionOf(id)).name());
-        }
-        parts.add(key.referencedTable());
-        parts.addAll(key.referencedColumnIds());
-        parts.addAll(List.of(key.full(), key.onDelete(), key.onUpdate(), key.deferral()));
-        return parts.toString();
-    }
-
-    /// Partitions of one table as those of another, whose columns have the same names.
-    private static Partitioning renumbered(
-            Partitioning parts, TableDescriptor from, TableDescriptor to) {
-        return parts.mapColumns(id ->
-                ColumnChanges.columnOf(to, from.columns().get(from.positionOf(id)).name()).id());
-    }
-
-    private static QuorateException unlike(String message) {
-        return new QuorateException(ErrorCode.DATATYPE_MISMATCH, message);
+    private static List<Integer> idsIn(TableDescriptor table, List<ColumnDescriptor> columns) {
+        return columns.stream()
+                .map(column -> ColumnChanges.columnOf(table, column.name()).id())
+                .toList();
     }
 
     private static Parted parted(QualifiedName name, DdlSession session) {
@@ -519,7 +485,8 @@ public final class PartitionChanges {
                     "relation \"" + String.join(".", name.parts()) + "\" does not exist");
         }
         if (found instanceof TableDescriptor table && table.partitioning() != null) {
-            return new Parted(table, table.oid(), table.name(), table.partitioning(), "");
+            return new Parted(
+                    table, table.oid(), table.name(), table.partitioning(), "", List.of());
         }
         if (found instanceof TablePart part && part.partition().parts() != null) {
             return new Parted(
@@ -527,7 +494,8 @@ public final class PartitionChanges {
                     part.oid(),
                     part.name(),
                     part.partition().parts(),
-                    part.condition() + " AND ");
+                    part.condition() + " AND ",
+                    part.partition().columnIds());
         }
         throw new QuorateException(
                 ErrorCode.INVALID_OBJECT_DEFINITION, "\"" + found.name() + "\" is not partitioned");
@@ -548,7 +516,10 @@ public final class PartitionChanges {
         Partitioning parts = parent == null ? table.partitioning() : parent.partition().parts();
         List<Partition> rest = new ArrayList<>(Objects.requireNonNull(parts).partitions());
         rest.removeIf(each -> each.oid() == part.oid());
-        TableDescriptor changed = replaced(table, part.parent(), rest);
+        TableDescriptor changed =
+                PartitionIndexes.without(
+                        replaced(table, part.parent(), rest),
+                        PartitionIndexes.ownOf(Stream.of(part.partition())));
         session.changes().put(changed);
         return changed;
     }

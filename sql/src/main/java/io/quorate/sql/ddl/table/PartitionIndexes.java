@@ -25,10 +25,12 @@ import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.print.AstPrinter;
 import io.quorate.sql.parse.print.Identifiers;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +168,104 @@ public final class PartitionIndexes {
                 key.primary()
                         ? PartitionIndex.Constraint.PRIMARY_KEY
                         : PartitionIndex.Constraint.UNIQUE);
+    }
+
+    /// Gives a partition the indexes that it had as a table, or as a partition elsewhere. One that it inherits
+    /// takes the name; any other is built for it.
+    void keep(ListedTable old, TableDescriptor stored, long partition) {
+        Set<Long> claimed = new HashSet<>();
+        for (IndexDescriptor index : old.table().validIndexes()) {
+            if (index.columnIds().isEmpty()) {
+                continue;
+            }
+            ListedTable now = listed(stored, partition);
+            TablePart part = Check.present(now.part(), "it is a partition");
+            IndexDescriptor inherited =
+                    now.table().validIndexes().stream()
+                            .filter(each ->
+                                    now.origins().containsKey(each.oid())
+                                            && !claimed.contains(now.storedOid(each.oid()))
+                                            && isSame(new Found(now, each), new Found(old, index)))
+                            .findFirst()
+                            .orElse(null);
+            if (inherited == null) {
+                build(index, old.table(), now, part);
+            } else {
+                long oid = now.storedOid(inherited.oid());
+                claimed.add(oid);
+                session.changes()
+                        .put(
+                                with(
+                                        part.table(),
+                                        partition,
+                                        new PartitionIndex.Inherited(
+                                                oid, session.newId(), index.name())));
+            }
+        }
+    }
+
+    /// A table or one of its partitions as it is now.
+    ListedTable listed(TableDescriptor stored, long oid) {
+        SchemaTransaction changes = session.changes();
+        return ListedTable.subtree(changes.known(), TableChanges.current(changes, stored), oid)
+                .getFirst();
+    }
+
+    private static boolean isSame(Found one, Found other) {
+        return constraintOf(one.index()) == constraintOf(other.index())
+                && one.index().deferral() == other.index().deferral()
+                && definition(one).equals(definition(other));
+    }
+
+    private static PartitionIndex.Constraint constraintOf(IndexDescriptor index) {
+        if (index.primary()) {
+            return PartitionIndex.Constraint.PRIMARY_KEY;
+        }
+        return index.constraint() == null
+                ? PartitionIndex.Constraint.NONE
+                : PartitionIndex.Constraint.UNIQUE;
+    }
+
+    private void build(IndexDescriptor index, TableDescriptor of, ListedTable now, TablePart part) {
+        if (index.primary() && !now.table().hasHiddenRowId()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TABLE_DEFINITION,
+                    "multiple primary keys for table \"" + part.name() + "\" are not allowed");
+        }
+        if (index.deferral().isDeferrable()) {
+            throw AttachRules.wouldLose(
+                    "deferrable constraint \"" + index.name() + "\"",
+                    of,
+                    "Drop the constraint, or add it to the partitioned table first.");
+        }
+        List<String> columns = of.columnsOf(index).stream().map(PartitionIndexes::written).toList();
+        int keys = index.columnIds().size();
+        String sql =
+                "CREATE %sINDEX %s ON %s (%s)"
+                        .formatted(
+                                index.unique() ? "UNIQUE " : "",
+                                Identifiers.quote(index.name()),
+                                Identifiers.quote(List.of(part.schema(), part.name())),
+                                IntStream.range(0, keys)
+                                        .mapToObj(i -> columns.get(i) + index.orders().get(i).sql())
+                                        .collect(Collectors.joining(", ")));
+        if (keys < columns.size()) {
+            sql += " INCLUDE (" + String.join(", ", columns.subList(keys, columns.size())) + ")";
+        }
+        if (index.isPartial()) {
+            sql += " WHERE " + written(of.columns().get(of.positionOf(index.predicateId())));
+        }
+        create(
+                (TableStatement.CreateIndex) Parser.parseStatement(sql),
+                part,
+                false,
+                constraintOf(index));
+    }
+
+    private static String written(ColumnDescriptor column) {
+        return column.isHidden()
+                ? "(" + column.defaultSql() + ")"
+                : Identifiers.quote(column.name());
     }
 
     private static String list(List<Name> columns) {

@@ -22,8 +22,11 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.encoding.TypeText;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -127,14 +130,10 @@ public final class PartitionFamily {
 
     /// The partition itself, then what it is a part of, up to the table.
     public static List<Long> ancestors(Schema schema, long oid) {
+        Map<Long, Member> members = members(schema);
         List<Long> all = new ArrayList<>();
-        long next = oid;
-        for (TablePart part = partOf(schema, next); part != null; part = partOf(schema, next)) {
-            all.add(next);
-            next = part.parent();
-        }
-        if (!all.isEmpty() || partsOf(schema, oid) != null) {
-            all.add(next);
+        for (Member next = members.get(oid); next != null; next = members.get(next.parent())) {
+            all.add(next.oid());
         }
         return all;
     }
@@ -142,25 +141,52 @@ public final class PartitionFamily {
     /// Records of `relid`, `parentrelid`, `isleaf` and `level`.
     public static Iterator<List<@Nullable TypedDatum>> tree(Schema schema, long oid) {
         List<List<@Nullable TypedDatum>> all = new ArrayList<>();
-        if (partsOf(schema, oid) != null || partOf(schema, oid) != null) {
-            TablePart part = partOf(schema, oid);
-            addTree(schema, oid, part == null ? 0 : part.parent(), 0, all);
+        Map<Long, Integer> levels = new HashMap<>();
+        for (Member member : members(schema).values()) {
+            Integer above = levels.get(member.parent());
+            if (above != null || member.oid() == oid) {
+                int level = above == null ? 0 : above + 1;
+                levels.put(member.oid(), level);
+                all.add(
+                        List.of(
+                                new TypedDatum(SqlType.REGCLASS, member.oid()),
+                                new TypedDatum(
+                                        SqlType.REGCLASS,
+                                        member.parent() == 0 ? null : member.parent()),
+                                new TypedDatum(SqlType.BOOL, member.isLeaf()),
+                                new TypedDatum(SqlType.INT4, (long) level)));
+            }
         }
         return all.iterator();
     }
 
-    private static void addTree(
-            Schema schema, long oid, long parent, int level, List<List<@Nullable TypedDatum>> all) {
-        Partitioning parts = partsOf(schema, oid);
-        List<@Nullable TypedDatum> row = new ArrayList<>();
-        row.add(new TypedDatum(SqlType.REGCLASS, oid));
-        row.add(new TypedDatum(SqlType.REGCLASS, parent == 0 ? null : parent));
-        row.add(new TypedDatum(SqlType.BOOL, parts == null));
-        row.add(new TypedDatum(SqlType.INT4, (long) level));
-        all.add(row);
-        if (parts != null) {
-            parts.partitions().forEach(each -> addTree(schema, each.oid(), oid, level + 1, all));
+    /// A table or index that is partitioned or a partition.
+    ///
+    /// @param parent 0 for a root
+    private record Member(long oid, long parent, boolean isLeaf) {}
+
+    /// By oid, each after its parent.
+    private static Map<Long, Member> members(Schema schema) {
+        Map<Long, Member> members = new LinkedHashMap<>();
+        for (ListedTable listed : ListedTable.all(schema)) {
+            TableDescriptor table = listed.table();
+            TablePart part = listed.part();
+            boolean isLeaf = table.partitioning() == null;
+            if (part == null && isLeaf) {
+                continue;
+            }
+            members.put(
+                    table.oid(), new Member(table.oid(), part == null ? 0 : part.parent(), isLeaf));
+            for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
+                ListedTable.Origin origin = listed.origins().get(index.oid());
+                if (origin != null || !isLeaf) {
+                    members.put(
+                            index.oid(),
+                            new Member(index.oid(), origin == null ? 0 : origin.parent(), isLeaf));
+                }
+            }
         }
+        return members;
     }
 
     /// For `pg_class.relpartbound`.
