@@ -1,6 +1,7 @@
 #!/bin/bash
 # Records an upgrade fixture: data.zip, a three-node data directory, and reads.out, what the release
-# that wrote it answers to reads.sql. Needs psql and jar.
+# that wrote it answers to reads.sql. If the release has `quorate backup`, also backup.zip: a full
+# and an incremental backup of the same data. Needs psql and jar.
 #
 # Usage: record.sh FIXTURE_DIRECTORY PORT COMMAND...
 # COMMAND is the `quorate` launcher of a build of that release.
@@ -10,8 +11,9 @@ fixture=$(realpath "$1")
 port=$2
 shift 2
 data=$(mktemp -d)
+backups=$(mktemp -d)
 server=
-trap '[ -z "$server" ] || kill -KILL "$server"; rm -rf "$data"' EXIT
+trap '[ -z "$server" ] || kill -KILL "$server"; rm -rf "$data" "$backups"' EXIT
 
 sql() { PGTZ=UTC psql -X -q -At -P null=null -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$port" -U quorate "$@"; }
 start() {
@@ -20,15 +22,21 @@ start() {
     until sql -c 'SELECT 1' >/dev/null 2>&1; do kill -0 "$server"; sleep 1; done
 }
 stop() { kill "-$1" "$server"; wait "$server" || true; server=; }
+backup=(true)
+if [[ $("$@" --help) == *backup* ]]; then backup=("$@" backup "$backups" --url "postgresql://127.0.0.1:$port"); fi
 
 start "$@"
 sql -f "$fixture/flushed.sql"
+"${backup[@]}"
 stop TERM
 start "$@"
 sql -f "$fixture/logged.sql"
+"${backup[@]}" --incremental
 sql --echo-queries -f "$fixture/reads.sql" >"$fixture/reads.out"
 stop KILL
 
 # Diagnostic logs name the machine, and no release reads them.
 find "$data" -type f \( -name 'LOG*' -o -name 'quorate*.log' \) -delete
 jar --create --no-manifest --file "$fixture/data.zip" -C "$data" .
+rm -f "$backups/LOCK"
+[ "${backup[0]}" = true ] || jar --create --no-manifest --file "$fixture/backup.zip" -C "$backups" .

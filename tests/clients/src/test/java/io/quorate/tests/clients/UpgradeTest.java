@@ -19,28 +19,29 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Opens a data directory written by release 0ce4d19f. `upgrade/record.sh` records the fixture.
+/// Opens data directories and backups that earlier releases wrote. `upgrade/record.sh` records the fixtures.
 class UpgradeTest {
-    private static final Path FIXTURE = Path.of("src/test/resources/upgrade/0ce4d19f");
+    private static final Path FIRST = Path.of("src/test/resources/upgrade/0ce4d19f");
+    private static final Path SECOND = Path.of("src/test/resources/upgrade/f66b74d9");
+    private static final String CONNECT = "\\connect ";
 
     /// The id that `quorate start` gives its cluster.
     private static final long CLUSTER_ID = 0xacdad6d1L;
 
     @Test
     void releasedDataIsReadWrittenAlteredAndReopened(@TempDir Path data) throws Exception {
-        unpack(data);
+        unpack(FIRST.resolve("data.zip"), data);
         List<String> beforeRestart;
         try (LocalCluster cluster = start(data);
                 Connection first = connect(cluster, 0);
                 Connection second = connect(cluster, 1)) {
-            assertThat(reads(first))
-                    .containsExactlyElementsOf(
-                            Files.readAllLines(FIXTURE.resolve("reads.out"), UTF_8));
+            readsAsRecorded(FIRST, cluster, 0);
             enforcesConstraints(second);
             writes(second);
             oldIndexStaysAscending(first);
@@ -48,24 +49,19 @@ class UpgradeTest {
             definitionsAreBound(second);
             repairsIndexWithDuplicates(first);
             repairsBrokenDefinitions(first);
-            beforeRestart = reads(first);
+            beforeRestart = reads(FIRST, cluster, 0);
         }
         try (LocalCluster cluster = start(data);
                 Connection third = connect(cluster, 2)) {
-            assertThat(reads(third)).containsExactlyElementsOf(beforeRestart);
+            assertThat(reads(FIRST, cluster, 2)).containsExactlyElementsOf(beforeRestart);
             enforcesConstraints(third);
-            for (String table :
-                    query(
-                            third,
-                            "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid >= 16384")) {
-                execute(third, "ADMIN CHECK TABLE " + table);
-            }
+            checksTables(third);
         }
     }
 
     @Test
     void releasedDataTakesOnlineChangesLocksAndPrivileges(@TempDir Path data) throws Exception {
-        unpack(data);
+        unpack(FIRST.resolve("data.zip"), data);
         try (LocalCluster cluster = start(data);
                 Connection first = connect(cluster, 0);
                 Connection second = connect(cluster, 1)) {
@@ -101,19 +97,87 @@ class UpgradeTest {
     @Test
     void releasedDataIsBackedUpAndRestored(
             @TempDir Path data, @TempDir Path restored, @TempDir Path backups) throws Exception {
-        unpack(data);
+        unpack(FIRST.resolve("data.zip"), data);
         try (LocalCluster cluster = start(data)) {
             command("backup", backups, cluster);
         }
         try (LocalCluster cluster = start(restored)) {
             command("restore", backups, cluster);
             try (Connection connection = connect(cluster, 1)) {
-                assertThat(reads(connection))
-                        .containsExactlyElementsOf(
-                                Files.readAllLines(FIXTURE.resolve("reads.out"), UTF_8));
+                readsAsRecorded(FIRST, cluster, 1);
                 enforcesConstraints(connection);
                 writes(connection);
             }
+        }
+    }
+
+    @Test
+    void dataOfF66b74d9IsReadWrittenAndAltered(@TempDir Path data) throws Exception {
+        unpack(SECOND.resolve("data.zip"), data);
+        try (LocalCluster cluster = start(data);
+                Connection connection = connect(cluster, 0)) {
+            servesSecondFixture(cluster);
+            assertThat(query(connection, "SHOW REGIONS FROM TABLE shop.orders"))
+                    .anyMatch(region -> region.contains("|orders/10|orders/30|"));
+            alters(connection);
+            checksTables(connection);
+        }
+    }
+
+    @Test
+    void backupOfF66b74d9IsRestored(@TempDir Path data, @TempDir Path backups) throws Exception {
+        unpack(SECOND.resolve("backup.zip"), backups);
+        try (LocalCluster cluster = start(data)) {
+            command("restore", backups, cluster);
+            servesSecondFixture(cluster);
+        }
+    }
+
+    private static void servesSecondFixture(LocalCluster cluster) throws IOException, SQLException {
+        readsAsRecorded(SECOND, cluster, 1);
+        keepsLogins(cluster);
+        try (Connection connection = connect(cluster, 2);
+                Connection sales = connect(cluster, 0, "sales?user=quorate")) {
+            enforcesConstraints(connection);
+            writes(connection);
+            execute(
+                    sales,
+                    "INSERT INTO customer (email) VALUES ('new@example.com')",
+                    "INSERT INTO event (day, weight) VALUES ('2024-03-03', 999)",
+                    "REFRESH MATERIALIZED VIEW not_yet");
+            assertThat(query(sales, "SELECT count(*) FROM not_yet")).containsExactly("31");
+            fails(sales, "23505", "INSERT INTO event (day, weight) VALUES ('2024-04-04', 999)");
+            fails(sales, "23505", "INSERT INTO loaded VALUES (3, 'two')");
+            checksTables(sales);
+        }
+    }
+
+    private static void keepsLogins(LocalCluster cluster) throws SQLException {
+        try (Connection clerk = connect(cluster, 0, "quorate?user=clerk&password=clerk-password")) {
+            assertThat(query(clerk, "SHOW work_mem")).containsExactly("7MB");
+            assertThat(query(clerk, "SELECT count(*) FROM guarded")).containsExactly("2");
+            fails(clerk, "42501", "SELECT * FROM invoked");
+        }
+        connect(cluster, 1, "sales?user=dump_reader&password=reader-password").close();
+        Map<String, String> refused =
+                Map.of(
+                        "quorate?user=clerk&password=wrong", "28P01",
+                        "quorate?user=retired&password=retired-password", "28P01",
+                        "sales?user=clerk&password=clerk-password", "42501");
+        refused.forEach((login, sqlState) ->
+                assertThatExceptionOfType(SQLException.class)
+                        .as(login)
+                        .isThrownBy(() -> connect(cluster, 2, login))
+                        .extracting(SQLException::getSQLState)
+                        .isEqualTo(sqlState));
+    }
+
+    private static void checksTables(Connection connection) throws SQLException {
+        for (String table :
+                query(
+                        connection,
+                        "SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid >= 16384")) {
+            execute(connection, "ADMIN CHECK TABLE " + table);
         }
     }
 
@@ -267,12 +331,34 @@ class UpgradeTest {
         assertThat(query(connection, "SELECT * FROM lit ORDER BY 1")).containsExactly("1", "2");
     }
 
+    private static void readsAsRecorded(Path fixture, LocalCluster cluster, int node)
+            throws IOException, SQLException {
+        assertThat(reads(fixture, cluster, node))
+                .containsExactlyElementsOf(Files.readAllLines(fixture.resolve("reads.out"), UTF_8));
+    }
+
     /// Each query of `reads.sql`, followed by its rows.
-    private static List<String> reads(Connection connection) throws IOException, SQLException {
+    private static List<String> reads(Path fixture, LocalCluster cluster, int node)
+            throws IOException, SQLException {
         List<String> lines = new ArrayList<>();
-        for (String sql : Files.readAllLines(FIXTURE.resolve("reads.sql"), UTF_8)) {
-            lines.add(sql);
-            lines.addAll(query(connection, sql));
+        Connection connection = connect(cluster, node);
+        try {
+            for (String sql : Files.readAllLines(fixture.resolve("reads.sql"), UTF_8)) {
+                if (sql.startsWith(CONNECT)) {
+                    connection.close();
+                    connection =
+                            connect(
+                                    cluster,
+                                    node,
+                                    sql.substring(CONNECT.length()) + "?user=quorate");
+                } else {
+                    lines.add(sql);
+                    query(connection, sql)
+                            .forEach(row -> lines.addAll(List.of(row.split("\n", -1))));
+                }
+            }
+        } finally {
+            connection.close();
         }
         return lines;
     }
@@ -300,17 +386,21 @@ class UpgradeTest {
     }
 
     private static Connection connect(LocalCluster cluster, int node) throws SQLException {
+        return connect(cluster, node, "quorate?user=quorate");
+    }
+
+    /// @param login the database and the parameters of the URL
+    private static Connection connect(LocalCluster cluster, int node, String login)
+            throws SQLException {
         int port = cluster.nodes().get(node).port();
         Connection connection =
-                DriverManager.getConnection(
-                        "jdbc:postgresql://127.0.0.1:" + port + "/quorate?user=quorate");
+                DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/" + login);
         execute(connection, "SET TimeZone = 'UTC'");
         return connection;
     }
 
-    private static void unpack(Path data) throws IOException {
-        try (ZipInputStream archive =
-                new ZipInputStream(Files.newInputStream(FIXTURE.resolve("data.zip")))) {
+    private static void unpack(Path zip, Path data) throws IOException {
+        try (ZipInputStream archive = new ZipInputStream(Files.newInputStream(zip))) {
             for (ZipEntry entry = archive.getNextEntry();
                     entry != null;
                     entry = archive.getNextEntry()) {

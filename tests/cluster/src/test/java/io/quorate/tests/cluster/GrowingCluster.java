@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /// `quorate node` processes that are started with whatever flags a test gives. Each runs on a numbered machine: a
 /// directory, two ports and a log.
-final class GrowingCluster implements AutoCloseable {
+public final class GrowingCluster implements AutoCloseable {
     private static final String MAIN = QuorateCommand.class.getName();
 
     /// A starting JVM may share two cores with five others under load.
@@ -31,29 +31,34 @@ final class GrowingCluster implements AutoCloseable {
     private final Map<Integer, Process> newest = new TreeMap<>();
 
     /// @param machines how many there may be, numbered from 1
-    GrowingCluster(Path directory, int machines) throws IOException {
+    public GrowingCluster(Path directory, int machines) throws IOException {
         this.directory = directory;
         ports = FreePorts.take(2 * machines);
     }
 
-    String address(int machine) {
+    public String address(int machine) {
         return "127.0.0.1:" + ports.get(2 * machine - 2);
     }
 
-    int pgPort(int machine) {
+    public int pgPort(int machine) {
         return ports.get(2 * machine - 1);
     }
 
-    String url(int machine) {
+    public String url(int machine) {
         return JdbcUrls.ofLoopbackPort(pgPort(machine));
     }
 
-    Path data(int machine) {
+    public Path data(int machine) {
         return directory.resolve("data-" + machine);
     }
 
     /// Starts a node on the machine's directory and ports, without waiting.
-    void start(int machine, String... flags) throws IOException {
+    public void start(int machine, String... flags) throws IOException {
+        startFrom(System.getProperty("java.class.path"), machine, flags);
+    }
+
+    /// As [#start], with the classes of another build.
+    public void startFrom(String classPath, int machine, String... flags) throws IOException {
         List<String> arguments =
                 new ArrayList<>(List.of("node", "--data", data(machine).toString()));
         arguments.addAll(
@@ -64,7 +69,7 @@ final class GrowingCluster implements AutoCloseable {
                         Integer.toString(pgPort(machine))));
         arguments.addAll(List.of(flags));
         Process process =
-                new ProcessBuilder(NodeProcesses.commandLine(MAIN, arguments))
+                process(classPath, arguments)
                         .redirectErrorStream(true)
                         .redirectOutput(log(machine).toFile())
                         .start();
@@ -72,8 +77,15 @@ final class GrowingCluster implements AutoCloseable {
         newest.put(machine, process);
     }
 
+    /// A command of the build with that class path.
+    public static ProcessBuilder process(String classPath, List<String> arguments) {
+        List<String> command = NodeProcesses.commandLine(MAIN, arguments);
+        command.set(command.indexOf("-cp") + 1, classPath);
+        return new ProcessBuilder(command);
+    }
+
     /// Waits until the machine's process says that it serves as that node.
-    void awaitServing(int machine, int node) {
+    public void awaitServing(int machine, int node) {
         try {
             Await.until(
                     "machine " + machine + " serves",
@@ -88,18 +100,18 @@ final class GrowingCluster implements AutoCloseable {
     }
 
     /// Sends SIGTERM and waits.
-    void stop(int machine) {
+    public void stop(int machine) {
         newest.get(machine).destroy();
         awaitExit(machine);
     }
 
-    int awaitExit(int machine) {
+    public int awaitExit(int machine) {
         Await.until("machine " + machine + " ends", () -> !newest.get(machine).isAlive());
         return newest.get(machine).exitValue();
     }
 
     /// The output of the machine's newest process.
-    String said(int machine) {
+    public String said(int machine) {
         try {
             return Files.readString(log(machine));
         } catch (IOException e) {
@@ -108,7 +120,7 @@ final class GrowingCluster implements AutoCloseable {
     }
 
     /// Runs a command that must succeed, and returns its output.
-    static String command(String... arguments) {
+    public static String command(String... arguments) {
         StringWriter out = new StringWriter();
         assertThat(QuorateCommand.run(new PrintWriter(out), arguments)).as("%s", out).isZero();
         return out.toString();

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// One statement on one node, over a connection of its own.
-final class Sql {
+public final class Sql {
     private Sql() {}
 
-    static void execute(String url, String sql) throws SQLException {
+    public static void execute(String url, String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
@@ -20,7 +20,7 @@ final class Sql {
     }
 
     /// The first column of all rows.
-    static List<Long> longs(String url, String sql) throws SQLException {
+    public static List<Long> longs(String url, String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
@@ -33,7 +33,7 @@ final class Sql {
     }
 
     /// In how many groups the node that answers has a vote.
-    static long votes(String url) throws SQLException {
+    public static long votes(String url) throws SQLException {
         return longs(
                         url,
                         "SELECT value FROM quorate_internal.metrics"

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A child process whose output and errors go to one file. Closing kills it and its descendants.
-final class Subprocess implements AutoCloseable {
+public final class Subprocess implements AutoCloseable {
     private final Path log = Files.createTempFile("quorate-subprocess", ".log");
     private final Process process;
 
@@ -17,13 +17,13 @@ final class Subprocess implements AutoCloseable {
     }
 
     /// Runs a command that must exit with `status`, and returns its output.
-    static String run(int status, ProcessBuilder builder) throws IOException {
+    public static String run(int status, ProcessBuilder builder) throws IOException {
         try (Subprocess child = new Subprocess(builder)) {
             return child.awaitExit(status);
         }
     }
 
-    static String run(String... command) throws IOException {
+    public static String run(String... command) throws IOException {
         return run(0, new ProcessBuilder(command));
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// Clients that write to [Counters] through all nodes, and the check that what they were told is true.
-final class Workload implements AutoCloseable {
+public final class Workload implements AutoCloseable {
     private static final int CLIENTS = 4;
 
     private final Notebook notebook;
@@ -20,7 +20,7 @@ final class Workload implements AutoCloseable {
     /// Makes the tables.
     ///
     /// @param notes a file outside of the cluster, which is made
-    Workload(List<String> urls, Path notes) throws IOException, SQLException {
+    public Workload(List<String> urls, Path notes) throws IOException, SQLException {
         Counters.create(urls.getFirst(), CLIENTS);
         notebook = new Notebook(notes);
         clients =
@@ -29,19 +29,19 @@ final class Workload implements AutoCloseable {
                         .toList();
     }
 
-    void start() {
+    public void start() {
         clients.forEach(CountingClient::start);
     }
 
     /// Ends once the outcome of every write is known.
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         for (CountingClient client : clients) {
             client.stop();
         }
     }
 
     /// Waits until so many more writes are acknowledged.
-    void awaitWrites(int count) {
+    public void awaitWrites(int count) {
         long target = acknowledged() + count;
         Await.until(count + " more writes are acknowledged", () -> acknowledged() >= target);
     }
@@ -56,7 +56,7 @@ final class Workload implements AutoCloseable {
     }
 
     /// The node shows each write that happened, once, and no other. To be called while stopped.
-    void check(String url) throws IOException, SQLException {
+    public void check(String url) throws IOException, SQLException {
         notebook.readOn().forEach(line -> expected.add(line.client(), line.write()));
         State actual = State.read(url);
         assertThat(actual.lacks(expected)).as("lost writes").isZero();

@@ -1,0 +1,180 @@
+package io.quorate.tests.cluster.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.cluster.Await;
+import io.quorate.tests.cluster.GrowingCluster;
+import io.quorate.tests.cluster.Sql;
+import io.quorate.tests.cluster.Subprocess;
+import io.quorate.tests.cluster.Workload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Upgrades three node processes of the previous [Release] one by one, as docs/cluster.md describes. A [Workload]
+/// writes throughout, and each mix of releases serves all of [Traffic].
+@EnabledIf("isAskedFor")
+final class RollingUpgradeTest {
+    private static final List<Integer> NODES = List.of(1, 2, 3);
+    private static final String NEW = System.getProperty("java.class.path");
+
+    /// What a node logs when it cannot read or handle what another sent.
+    private static final String TROUBLE =
+            ".*( ERROR |peer connection dropped|CorruptBytes|does not serve).*";
+
+    private final String old = Release.classPath();
+    private final Path directory;
+    private final GrowingCluster cluster;
+    private final List<String> urls;
+
+    RollingUpgradeTest(@TempDir Path directory) throws IOException, InterruptedException {
+        this.directory = directory;
+        cluster = new GrowingCluster(directory, NODES.size());
+        urls = NODES.stream().map(cluster::url).toList();
+    }
+
+    static boolean isAskedFor() {
+        return Boolean.getBoolean("quorate.full") || System.getProperty("quorate.release") != null;
+    }
+
+    @AfterEach
+    void endNodes() {
+        cluster.close();
+    }
+
+    @Test
+    void oldAndNewNodesServeTogetherUntilTheVersionRises() throws Exception {
+        for (int node : NODES) {
+            start(node, old);
+        }
+        NODES.forEach(node -> cluster.awaitServing(node, node));
+        Traffic traffic = new Traffic(urls);
+        String backups = directory.resolve("backups").toString();
+        try (Workload workload = new Workload(urls, directory.resolve("notes"))) {
+            workload.start();
+            Subprocess.run(
+                    0,
+                    GrowingCluster.process(
+                            old, List.of("backup", backups, "--url", cluster.url(1))));
+
+            // A node that stops hands over what it leads, so an old node leads the oracle here.
+            restart(1, NEW);
+            serves(traffic, workload, 2, "3", "2", "2");
+            GrowingCluster.command("backup", backups, "--incremental", "--url", cluster.url(2));
+
+            // New nodes lead the oracle, and rebuild an old one from their snapshots.
+            restart(2, NEW);
+            rebuild(3, old);
+            serves(traffic, workload, 2, "3", "3", "2");
+            GrowingCluster.command("backup", backups, "--incremental", "--url", cluster.url(1));
+            Subprocess.run(0, GrowingCluster.process(old, List.of("restore", backups, "--check")));
+
+            // The old release opens a directory that the new one has written.
+            restart(1, old);
+            serves(traffic, workload, 2, "2", "3", "2");
+
+            restart(1, NEW);
+            restart(3, NEW);
+            serves(traffic, workload, 3, "3", "3", "3");
+            workload.stop();
+            workload.check(cluster.url(3));
+        } catch (AssertionError | SQLException failure) {
+            NODES.forEach(
+                    node -> System.err.println("node " + node + " said:\n" + cluster.said(node)));
+            throw failure;
+        }
+        GrowingCluster.command("backup", backups, "--incremental", "--url", cluster.url(3));
+        GrowingCluster.command("restore", backups, "--check");
+
+        stop(2);
+        start(2, old);
+        assertThat(cluster.awaitExit(2)).isEqualTo(1);
+        assertThat(cluster.said(2)).contains("the cluster runs at version 3");
+    }
+
+    /// @param newest the newest cluster version of each node's release
+    private void serves(Traffic traffic, Workload workload, int version, String... newest) {
+        for (String url : urls) {
+            Await.until(
+                    url + " sees the releases " + List.of(newest) + " at version " + version,
+                    () ->
+                            nodes(url, "max_version").equals(List.of(newest))
+                                    && nodes(url, "cluster_version")
+                                            .equals(
+                                                    Collections.nCopies(
+                                                            NODES.size(), "" + version)));
+        }
+        traffic.run();
+        workload.awaitWrites(50);
+        NODES.forEach(this::assertNoTrouble);
+    }
+
+    private void restart(int node, String release) throws IOException {
+        stop(node);
+        start(node, release);
+        awaitLive(node);
+    }
+
+    private void rebuild(int node, String release) throws IOException {
+        stop(node);
+        Files.move(cluster.data(node), directory.resolve("lost-" + node));
+        start(node, release);
+        awaitLive(node);
+        String other = cluster.url(node % NODES.size() + 1);
+        Await.until(
+                "node " + node + " votes in every group",
+                () -> Sql.votes(cluster.url(node)) >= Sql.votes(other));
+    }
+
+    private void start(int node, String release) throws IOException {
+        String peers =
+                NODES.stream()
+                        .map(peer -> peer + "=" + cluster.address(peer))
+                        .collect(Collectors.joining(","));
+        cluster.startFrom(
+                release,
+                node,
+                "--id",
+                "" + node,
+                "--peers",
+                peers,
+                "--region-size",
+                "256kB",
+                "--region-merge-after",
+                "2s");
+    }
+
+    private void stop(int node) {
+        cluster.stop(node);
+        assertNoTrouble(node);
+    }
+
+    private void awaitLive(int node) {
+        cluster.awaitServing(node, node);
+        for (String url : urls) {
+            Await.until(
+                    url + " sees all nodes live",
+                    () -> nodes(url, "liveness").equals(Collections.nCopies(NODES.size(), "live")));
+        }
+    }
+
+    private void assertNoTrouble(int node) {
+        assertThat(cluster.said(node).lines())
+                .as("the log of node " + node)
+                .noneMatch(line -> line.matches(TROUBLE));
+    }
+
+    private static List<String> nodes(String url, String column) throws SQLException {
+        try (Client client = new Client(url)) {
+            return client.column("SHOW NODES", column);
+        }
+    }
+}

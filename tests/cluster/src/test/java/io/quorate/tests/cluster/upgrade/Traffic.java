@@ -1,0 +1,324 @@
+package io.quorate.tests.cluster.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.cluster.Await;
+import io.quorate.tools.bank.SqlStates;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Statements that make nodes send each other every kind of message and store every kind of descriptor. Each step runs
+/// once for each node, with a second session on the next node. A step is repeated after a conflict or a change of
+/// leader; any other error or a wrong answer fails the test.
+final class Traffic {
+    private static final String TOTAL = "SELECT sum(balance) FROM account";
+    private static final String MONEY = "30000";
+
+    private final List<String> urls;
+
+    /// Those that [#definitions] has filled.
+    private final List<String> schemas = new ArrayList<>();
+
+    private int names;
+
+    @FunctionalInterface
+    private interface Step {
+        void run(Client a, Client b) throws SQLException;
+    }
+
+    /// Creates a table with a region for each node.
+    Traffic(List<String> urls) throws SQLException {
+        this.urls = urls;
+        try (Client client = new Client(urls.getFirst())) {
+            client.run(
+                    "CREATE TABLE account (id int PRIMARY KEY, owner text UNIQUE, balance int)",
+                    "INSERT INTO account SELECT i, 'owner ' || i, 100 FROM generate_series(1, 300) i",
+                    "ALTER TABLE account SPLIT AT (100), (200)",
+                    "CREATE SEQUENCE ticket");
+        }
+    }
+
+    void run() {
+        onEachNode("placement", Traffic::placement);
+        onEachNode("transactions", Traffic::transactions);
+        onEachNode("row locks", Traffic::rowLocks);
+        onEachNode("deadlock", Traffic::deadlock);
+        onEachNode("table locks", Traffic::tableLocks);
+        onEachNode("queries", Traffic::queries);
+        onEachNode("sequences", Traffic::sequences);
+        onEachNode("notifications", Traffic::notifications);
+        onEachNode("monitoring", Traffic::monitoring);
+        onEachNode("bulk writes", this::bulkWrites);
+        onEachNode("roles and databases", this::rolesAndDatabases);
+        onEachNode("definitions", this::definitions);
+        onEachNode("earlier definitions", this::earlierDefinitions);
+    }
+
+    private void onEachNode(String name, Step step) {
+        for (int node = 0; node < urls.size(); node++) {
+            String first = urls.get(node);
+            String second = urls.get((node + 1) % urls.size());
+            String what = name + " through node " + (node + 1);
+            Await.until(
+                    what,
+                    () -> {
+                        try (Client a = new Client(first);
+                                Client b = new Client(second)) {
+                            step.run(a, b);
+                            return true;
+                        } catch (SQLException error) {
+                            if (SqlStates.isConflict(error) || SqlStates.isUnavailable(error)) {
+                                System.out.println(what + " is repeated after " + error);
+                                throw error;
+                            }
+                            throw new AssertionError(what, error);
+                        }
+                    });
+        }
+    }
+
+    private static void placement(Client a, Client b) throws SQLException {
+        a.run("ALTER TABLE account TRANSFER LEADER TO 1", "ALTER TABLE account SCATTER");
+        assertThat(b.column("SHOW REGIONS FROM TABLE account", "leader"))
+                .hasSizeGreaterThanOrEqualTo(3);
+    }
+
+    private static void transactions(Client a, Client b) throws SQLException {
+        for (String mode : List.of("pessimistic", "optimistic")) {
+            a.run("SET transaction_mode = " + mode);
+            for (String level : List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")) {
+                a.run(
+                        "BEGIN ISOLATION LEVEL " + level,
+                        "SELECT balance FROM account WHERE id = 250",
+                        TOTAL,
+                        "UPDATE account SET balance = balance - 2 WHERE id = 1",
+                        "SAVEPOINT s",
+                        "DELETE FROM account WHERE id = 160",
+                        "ROLLBACK TO s",
+                        "SELECT FROM account WHERE id IN (2, 120, 220) FOR SHARE",
+                        "UPDATE account SET balance = balance + 1 WHERE owner IN ('owner 150', 'owner 250')",
+                        "COMMIT");
+                assertThat(b.value(TOTAL)).isEqualTo(MONEY);
+            }
+            for (int id : List.of(3, 130, 230)) {
+                a.run(
+                        "INSERT INTO account VALUES (%d) ON CONFLICT (id) DO UPDATE SET balance = account.balance"
+                                .formatted(id));
+            }
+            expect(a.sqlState("INSERT INTO account VALUES (999, 'owner 7', 0)"), "23505");
+        }
+        a.run("BEGIN ISOLATION LEVEL SERIALIZABLE", TOTAL, touch(4));
+        b.run("UPDATE account SET balance = balance + id - 141 WHERE id IN (140, 142)");
+        expect(a.sqlState("COMMIT"), "40001");
+    }
+
+    private static void rowLocks(Client a, Client b) throws SQLException {
+        for (int id : List.of(5, 150, 250)) {
+            a.run("BEGIN", touch(id));
+            expect(
+                    b.sqlState("SELECT FROM account WHERE id = %d FOR UPDATE NOWAIT".formatted(id)),
+                    "55P03");
+            CompletableFuture<String> waiter = waiting(b, touch(id), a);
+            a.run("COMMIT");
+            expect(waiter.join(), Client.SUCCESS);
+        }
+    }
+
+    private static void deadlock(Client a, Client b) throws SQLException {
+        a.run("BEGIN", touch(6));
+        b.run("BEGIN", touch(260));
+        CompletableFuture<String> waiter = waiting(b, touch(6), a);
+        String closer = a.sqlState(touch(260));
+        expect(closer.equals(Client.SUCCESS) ? waiter.join() : closer, "40P01");
+    }
+
+    private static void tableLocks(Client a, Client b) throws SQLException {
+        a.run("BEGIN", "LOCK account", "SELECT pg_advisory_xact_lock(1)");
+        assertThat(b.value("SELECT pg_try_advisory_lock(1)")).isEqualTo("f");
+        CompletableFuture<String> cancelled = waiting(b, TOTAL, a);
+        a.run(
+                "SELECT * FROM pg_locks",
+                "SELECT pg_cancel_backend(%d)".formatted(b.postgres().getBackendPID()));
+        expect(cancelled.join(), "57014");
+        CompletableFuture<String> waiter = waiting(b, "SELECT pg_advisory_xact_lock(1)", a);
+        a.run("COMMIT");
+        expect(waiter.join(), Client.SUCCESS);
+    }
+
+    private static void queries(Client a, Client b) throws SQLException {
+        assertThat(
+                        a.value(
+                                "SELECT count(*) FROM account WHERE owner ~ '^owner 1.$' AND id % 2 = 0"))
+                .isEqualTo("5");
+        assertThat(a.value("SELECT id FROM account ORDER BY id % 299 DESC LIMIT 1"))
+                .isEqualTo("298");
+        assertThat(a.value("SELECT count(*) FROM account GROUP BY id % 3")).isEqualTo("100");
+        a.run("SET distributed_queries = on");
+        assertThat(
+                        a.value(
+                                "SELECT count(*) FROM account x JOIN account y ON x.id = y.id % 100 + 1"))
+                .isEqualTo("300");
+        for (String consistency : List.of("follower", "stale")) {
+            a.run("SET read_consistency = " + consistency);
+            assertThat(a.value(TOTAL)).isEqualTo(MONEY);
+        }
+        a.run("RESET ALL", "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        b.run(
+                "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                "SET TRANSACTION SNAPSHOT '%s'".formatted(a.value("SELECT pg_export_snapshot()")));
+        assertThat(b.value(TOTAL)).isEqualTo(MONEY);
+    }
+
+    private static void sequences(Client a, Client b) throws SQLException {
+        List<String> values = new ArrayList<>();
+        for (Client client : List.of(a, b, a)) {
+            values.addAll(
+                    client.column(
+                            "SELECT nextval('ticket') FROM generate_series(1, 40)", "nextval"));
+        }
+        assertThat(values).doesNotHaveDuplicates();
+    }
+
+    private static void notifications(Client a, Client b) throws SQLException {
+        b.run("LISTEN news");
+        a.run("NOTIFY news, 'hello'");
+        Await.until("the notification arrives", () -> b.postgres().getNotifications().length > 0);
+    }
+
+    private static void monitoring(Client a, Client b) throws SQLException {
+        int other = b.postgres().getBackendPID();
+        assertThat(a.column("SELECT pid FROM pg_stat_activity", "pid")).contains("" + other);
+        a.run(
+                "SHOW NODES",
+                "SHOW REGIONS",
+                "SELECT * FROM pg_stat_statements",
+                "SELECT * FROM quorate_internal.table_regions",
+                "SELECT pg_total_relation_size('account')",
+                "ANALYZE account");
+        assertThat(a.value("SELECT pg_terminate_backend(%d)".formatted(other))).isEqualTo("t");
+    }
+
+    /// Enough rows for a two-phase commit and an automatic split.
+    private void bulkWrites(Client a, Client b) throws SQLException {
+        String table = newName();
+        a.run("BEGIN", "CREATE TABLE %s (id int PRIMARY KEY, body text)".formatted(table));
+        a.copy(table, rows(0, 1000));
+        a.run(
+                "COMMIT",
+                "ALTER TABLE %s SPLIT AT (1500)".formatted(table),
+                "ALTER TABLE %s SCATTER".formatted(table));
+        b.copy(table, rows(1000, 2000));
+        a.run(
+                "CREATE TEMP TABLE kept AS SELECT id FROM " + table,
+                "DELETE FROM %s WHERE id %% 2 = 0".formatted(table));
+        assertThat(a.value("SELECT count(*) FROM kept")).isEqualTo("2000");
+        assertThat(b.value("SELECT count(*) FROM " + table)).isEqualTo("1000");
+        a.run("TRUNCATE " + table);
+        b.run("DROP TABLE " + table);
+    }
+
+    private void rolesAndDatabases(Client a, Client b) throws SQLException {
+        String name = newName();
+        a.run(
+                "CREATE ROLE %s LOGIN PASSWORD 'secret' CONNECTION LIMIT 9".formatted(name),
+                "CREATE DATABASE %1$s OWNER %1$s".formatted(name),
+                "GRANT SELECT (id) ON account TO " + name);
+        for (String url : urls) {
+            new Client(url.replace("quorate?user=quorate", name + "?password=secret&user=" + name))
+                    .close();
+        }
+        b.run("SET ROLE " + name, "SELECT id FROM account");
+        expect(b.sqlState(TOTAL), "42501");
+        b.run("RESET ROLE", "DROP DATABASE %s WITH (FORCE)".formatted(name));
+    }
+
+    private void definitions(Client a, Client b) throws SQLException {
+        String schema = newName();
+        a.run(
+                "BEGIN",
+                "CREATE SCHEMA " + schema,
+                "SET search_path = " + schema,
+                "CREATE TYPE mood AS ENUM ('sad', 'glad')",
+                "CREATE TYPE pair AS (x int, m mood)",
+                "CREATE DOMAIN positive AS int CHECK (VALUE > 0)",
+                """
+                CREATE TABLE item (id serial PRIMARY KEY, n positive DEFAULT 1, p pair, name text CHECK (name ~ '^i'),
+                    twice int GENERATED ALWAYS AS (id * 2) STORED)\
+                """,
+                "CREATE TABLE part (item int REFERENCES item, k int) PARTITION BY RANGE (k)",
+                "CREATE TABLE low PARTITION OF part FOR VALUES FROM (0) TO (10)",
+                "INSERT INTO item (p, name) SELECT ROW(i, 'glad')::pair, 'i' || i FROM generate_series(1, 20) i",
+                "INSERT INTO part VALUES (1, 1), (2, 2)",
+                """
+                CREATE VIEW summary AS
+                WITH glad AS (SELECT id, n, p FROM ONLY item WHERE (p).m = 'glad')
+                SELECT DISTINCT ON (id) id, n, p, g, rank() OVER (ORDER BY id)
+                FROM glad JOIN (SELECT item FROM part) q ON item = id, generate_series(1, 2) g ORDER BY id, g\
+                """,
+                "CREATE MATERIALIZED VIEW kept AS SELECT id FROM summary",
+                "COMMIT",
+                "CREATE INDEX CONCURRENTLY ON item (lower(name)) WHERE id > 1");
+        b.run(
+                "SET search_path = " + schema,
+                "INSERT INTO item (name) VALUES ('it')",
+                "ALTER TABLE item ADD size int DEFAULT 7",
+                "ALTER TABLE item ALTER size TYPE bigint",
+                "REFRESH MATERIALIZED VIEW kept");
+        assertThat(a.value("SELECT sum(size) FROM item")).isEqualTo("147");
+        schemas.add(schema);
+    }
+
+    /// What any release defined, through this node.
+    private void earlierDefinitions(Client a, Client b) throws SQLException {
+        for (String schema : schemas) {
+            assertThat(a.value("SELECT sum((p).x) FROM %s.summary".formatted(schema)))
+                    .isEqualTo("3");
+            b.run("ADMIN CHECK TABLE %1$s.item, %1$s.part".formatted(schema));
+        }
+        a.run("ADMIN CHECK TABLE account");
+    }
+
+    /// Starts a statement, and returns once it waits for the blocker.
+    private static CompletableFuture<String> waiting(Client waiter, String sql, Client blocker)
+            throws SQLException {
+        String isBlocked =
+                "SELECT %d = ANY (pg_blocking_pids(%d))"
+                        .formatted(
+                                blocker.postgres().getBackendPID(),
+                                waiter.postgres().getBackendPID());
+        CompletableFuture<String> outcome = waiter.begin(sql);
+        Await.until(sql + " waits", () -> outcome.isDone() || blocker.value(isBlocked).equals("t"));
+        if (outcome.isDone()) {
+            throw new SQLException("the lock was lost with a leader: " + outcome.join(), "40001");
+        }
+        return outcome;
+    }
+
+    /// A missing lock conflict repeats the step, since a lock can be lost with a leader.
+    private static void expect(String sqlState, String expected) throws SQLException {
+        if (!sqlState.equals(expected)) {
+            boolean isLostLock =
+                    sqlState.equals(Client.SUCCESS) && List.of("55P03", "40P01").contains(expected);
+            throw new SQLException(
+                    sqlState + " in place of " + expected, isLostLock ? "40001" : sqlState);
+        }
+    }
+
+    private static String touch(int id) {
+        return "UPDATE account SET balance = balance WHERE id = " + id;
+    }
+
+    private static String rows(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(id -> id + "\t" + "x".repeat(200) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private String newName() {
+        return "traffic_" + ++names;
+    }
+}
