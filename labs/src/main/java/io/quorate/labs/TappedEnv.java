@@ -85,6 +85,11 @@ record TappedEnv(Env machine, Supplier<Tap> tap) implements Env, Network {
     }
 
     @Override
+    public int clusterVersion() {
+        return machine.clusterVersion();
+    }
+
+    @Override
     public Metrics metrics() {
         return machine.metrics();
     }

@@ -141,7 +141,7 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
     private void registerPatiently(NodeRecord self) {
         while (!closed) {
             try {
-                change(new NodeChange.Register(self, seed()));
+                change(new NodeChange.Register(self, seed(self.versions())));
                 return;
             } catch (QuorateException e) {
                 if (e.code() != ErrorCode.CANNOT_CONNECT_NOW) {
@@ -152,17 +152,17 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
         }
     }
 
-    /// The first map of the cluster. Nodes that have not registered are taken to run the oldest release.
-    private ClusterMap seed() {
+    /// The first map of the cluster. Its first nodes all run one release, so it starts at that release's newest version
+    /// without waiting for them to register.
+    private ClusterMap seed(VersionRange release) {
         ClusterMap map = directory.map();
         if (map.isReplicated()) {
             return ClusterMap.EMPTY;
         }
-        VersionRange oldest = new VersionRange(map.version(), map.version());
         TreeMap<NodeId, NodeRecord> nodes = new TreeMap<>(map.nodes());
         nodes.replaceAll((id, node) ->
-                new NodeRecord(id, node.address(), node.zone(), node.state(), oldest));
-        return new ClusterMap(env.random().nextLong(), 0, map.version(), nodes);
+                new NodeRecord(id, node.address(), node.zone(), node.state(), release));
+        return new ClusterMap(env.random().nextLong(), 0, release.newest(), nodes);
     }
 
     private NodeId change(NodeChange change) {

@@ -6,7 +6,7 @@ package io.quorate.common.codec;
 /// it at once, and writes it only when the cluster has activated that version. See `docs/rpc.md`.
 public record VersionRange(int oldest, int newest) {
     /// Of this release. Version 1 had no negotiation, so no later release runs beside it.
-    public static final VersionRange SUPPORTED = new VersionRange(2, 2);
+    public static final VersionRange SUPPORTED = new VersionRange(2, 3);
 
     public boolean contains(int version) {
         return oldest <= version && version <= newest;

@@ -8,11 +8,19 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.metrics.Metrics;
+import java.util.function.IntSupplier;
 
 /// A node's environment in which only nodes of the same founding hear each other.
-public record ClusterEnv(Env outer, Network network) implements Env {
-    public static Env of(Env outer, Charter charter) {
-        return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()));
+///
+/// @param version supplies the active cluster version
+public record ClusterEnv(Env outer, Network network, IntSupplier version) implements Env {
+    public static Env of(Env outer, Charter charter, IntSupplier version) {
+        return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()), version);
+    }
+
+    @Override
+    public int clusterVersion() {
+        return version.getAsInt();
     }
 
     @Override

@@ -230,8 +230,13 @@ public final class Cluster {
         firstMaps.put(node, map);
     }
 
+    /// Has the first nodes run a release that supports these versions. To be called before the world runs.
+    public void startAs(VersionRange versions) {
+        NODES.forEach(node -> releases.put(node, versions));
+    }
+
     /// Starts a node again as a release that supports these versions.
-    void restartAs(NodeId node, VersionRange versions) {
+    public void restartAs(NodeId node, VersionRange versions) {
         releases.put(node, versions);
         nodes.remove(node);
         world.machine(node).kill();

@@ -133,6 +133,7 @@ class NodesSimTest extends SqlOnNodes {
     void theClusterVersionRisesWhenTheLastOldNodeIsUpgradedOrRemoved() {
         VersionRange old = VersionRange.SUPPORTED;
         VersionRange next = new VersionRange(old.newest(), old.newest() + 1);
+        assertThat(cluster.node(new NodeId(1)).env().clusterVersion()).isEqualTo(old.newest());
         join(FOURTH);
         restartAs(1, next);
         restartAs(2, next);
@@ -149,6 +150,7 @@ class NodesSimTest extends SqlOnNodes {
         await("the version rises", () -> maps().allMatch(map -> map.version() == next.newest()));
 
         Cluster.Node first = cluster.node(new NodeId(1));
+        assertThat(first.env().clusterVersion()).isEqualTo(next.newest());
         world.run(
                 first.env(),
                 () ->
