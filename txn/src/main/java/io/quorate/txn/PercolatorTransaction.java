@@ -1,5 +1,7 @@
 package io.quorate.txn;
 
+import io.quorate.txn.read.LockedRows;
+import io.quorate.txn.call.ValueBudget;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -256,19 +258,33 @@ final class PercolatorTransaction implements Transaction {
 
     @Override
     public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys) {
+        return getAll(keys, ValueBudget.unlimited());
+    }
+
+    @Override
+    public @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax) {
+        ValueBudget budget = ValueBudget.stopping(bytesMax);
+        Map<ByteSlice, ByteSlice> values = getAll(keys, budget);
+        return budget.isStopped() ? null : values;
+    }
+
+    private Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
         checkRunning();
         SortedSet<ByteSlice> theirs = new TreeSet<>();
         for (ByteSlice key : keys) {
-            if (buffer.get(key) == null) {
+            if (!buffer.shows(key)) {
                 theirs.add(key);
             }
         }
         Map<ByteSlice, ByteSlice> found =
-                theirs.isEmpty() ? Map.of() : reader().getAll(new ArrayList<>(theirs));
+                theirs.isEmpty() ? Map.of() : reader().getAll(new ArrayList<>(theirs), budget);
         Map<ByteSlice, ByteSlice> values = LinkedHashMap.newLinkedHashMap(keys.size());
         for (ByteSlice key : keys) {
             Write own = buffer.get(key);
-            ByteSlice value = own != null ? own.value() : found.get(key);
+            ByteSlice value = own != null ? budget.keep(own.value()) : found.get(key);
+            if (budget.isStopped()) {
+                break;
+            }
             if (value != null) {
                 values.put(key, value);
             }
@@ -450,11 +466,8 @@ final class PercolatorTransaction implements Transaction {
                         : locks.take(fresh, new HeldLock(mode, readTimestamp()), wait, null);
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
         // there either.
-        Map<ByteSlice, ByteSlice> values =
-                known.isEmpty()
-                        ? Map.of()
-                        : (reads == null ? reader() : newReader(null))
-                                .getAll(new ArrayList<>(known));
+        ValueBudget budget = ValueBudget.ofLocks();
+        Map<ByteSlice, ByteSlice> values = known.isEmpty() ? Map.of() : unvalidatedReader().getAll(new ArrayList<>(known), budget);
         List<LockedRow> inOrder = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
@@ -463,9 +476,18 @@ final class PercolatorTransaction implements Transaction {
                 countAsRead(key);
             }
             Write own = buffer.get(key);
-            inOrder.add(own != null && !row.skipped() ? new LockedRow(false, own.value()) : row);
+            inOrder.add(own != null && !row.skipped() ? new LockedRow(false, budget.keep(own.value())) : row);
         }
-        return inOrder;
+        return new LockedRows(keys, inOrder, mode, this::lockedValue);
+    }
+
+    private @Nullable ByteSlice lockedValue(ByteSlice key) {
+        Write own = buffer.get(key);
+        return own != null ? own.value() : unvalidatedReader().get(key);
+    }
+
+    private SnapshotReader unvalidatedReader() {
+        return reads == null ? reader() : newReader(null);
     }
 
     @Override

@@ -31,6 +31,10 @@ public final class RangeScan implements AutoCloseable {
 
     private static final int KEYS_PER_PAUSE = 128;
 
+    /// [#scanEach] stops inside a range only this far beyond its page. A reader that resumes there asks for the full limit
+    /// again, and would read a long range to its end.
+    private static final int PAGES_PER_RANGE_MAX = 8;
+
     /// What is remembered together.
     private static final int KEYS_PER_STRETCH = 1_024;
 
@@ -83,7 +87,8 @@ public final class RangeScan implements AutoCloseable {
         }
     }
 
-    /// Reads up to `limit` rows of each range, and stops after the range that makes it `bytesMax` bytes.
+    /// Reads up to `limit` rows of each range, and stops after the range that makes it `bytesMax` bytes, or
+    /// inside one of wide rows.
     ///
     /// @param ranges one at least, in order, without overlaps
     public static Page scanEach(
@@ -247,7 +252,12 @@ public final class RangeScan implements AutoCloseable {
             ByteSlice end = each.end();
             ByteSlice behind = end == null ? null : VersionKey.prefix(end);
             writes.beginAt(VersionKey.prefix(each.start()));
+            ByteSlice resumeAt = null;
             for (int left = limit; left > 0 && isBefore(writes, behind); ) {
+                if (bytes >= (long) PAGES_PER_RANGE_MAX * bytesMax) {
+                    resumeAt = rows.getLast().key().successor();
+                    break;
+                }
                 ByteSlice prefix = VersionKey.prefixOf(writes.key());
                 ByteSlice value = visit(prefix);
                 if (value != null) {
@@ -262,6 +272,9 @@ public final class RangeScan implements AutoCloseable {
                 if (view.isBlockedBy(lock)) {
                     return new Page(lock.info(locks.key()), List.of(), null);
                 }
+            }
+            if (resumeAt != null) {
+                return new Page(null, rows, resumeAt);
             }
         }
         return new Page(null, rows, null);

@@ -1,5 +1,6 @@
 package io.quorate.txn.api;
 
+import java.util.Collections;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -53,18 +54,32 @@ public interface Transaction {
     /// The keys that have a value, with it.
     Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys);
 
+    /// As [#getAll], but null as soon as the values that must be fetched exceed `bytesMax` together.
+    default @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax) {
+        Map<ByteSlice, ByteSlice> values = getAll(keys);
+        return values.values().stream().mapToLong(ByteSlice::length).sum() > bytesMax ? null : values;
+    }
+
+    /// What [#scanEach] reads at most, besides one page.
+    long SCAN_EACH_BYTES_MAX = 4 << 20;
+
     /// The rows of ranges that are thought to be short, read together: those of each in key order, or null where
-    /// there are `rowsMax` or more.
+    /// there are `rowsMax` or more. Past [#SCAN_EACH_BYTES_MAX] any may be null.
     ///
     /// @param ranges in order, without overlaps
     default List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
         List<@Nullable List<KeyValue>> all = new ArrayList<>();
+        long bytes = 0;
         for (KeyRange range : ranges) {
             List<KeyValue> rows = new ArrayList<>();
             try (RowCursor cursor = scan(range, false, rowsMax)) {
                 KeyValue row = cursor.next();
                 for (; row != null && rows.size() < rowsMax; row = cursor.next()) {
                     rows.add(row);
+                    bytes += row.key().length() + row.value().length();
+                    if (bytes > SCAN_EACH_BYTES_MAX) {
+                        return Collections.nCopies(ranges.size(), null);
+                    }
                 }
             }
             all.add(rows.size() < rowsMax ? rows : null);
@@ -97,6 +112,7 @@ public interface Transaction {
     /// newer than the snapshot ends in NEWER_ROW (READ COMMITTED) or SERIALIZATION_FAILURE.
     ///
     /// Only locks and commits in a conflicting mode count. With KEY_SHARE a value tells no more than that the row exists.
+    /// Use the result before the next write: of many wide rows, some are only read when they are asked for.
     default List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
         return lock(keys, wait);
     }

@@ -176,6 +176,11 @@ public final class MutationBuffer {
         return write == WriteLog.NONE ? null : log.get(write);
     }
 
+    /// Whether [#get] finds a write, without reading its value.
+    public boolean shows(ByteSlice key) {
+        return shown(order.get(key), hiddenFrom) != WriteLog.NONE;
+    }
+
     public boolean has(ByteSlice key) {
         return order.get(key) != WriteLog.NONE;
     }
@@ -236,6 +241,7 @@ public final class MutationBuffer {
     /// Reads in growing pages, so that a scan that stops early does not pay for all writes.
     private final class Scan {
         private static final int PAGE_ROWS_MAX = 4_096;
+        private static final int PAGE_BYTES_MAX = 1 << 20;
 
         private final WriteHorizon horizon = horizon();
         private final int hiddenAtStart = hiddenFrom;
@@ -253,7 +259,7 @@ public final class MutationBuffer {
             while (page.isEmpty() && rest != null) {
                 rest = fill(rest);
             }
-            return reverse ? page.pollLast() : page.pollFirst();
+            return page.pollFirst();
         }
 
         /// Returns what is left of the range.
@@ -266,19 +272,24 @@ public final class MutationBuffer {
             int[] writes =
                     reverse ? order.writes(to - count, to) : order.writes(from, from + count);
             int mark = Math.min(hiddenAtStart, horizon.mark());
-            for (int newest : writes) {
+            int taken = 0;
+            int last = WriteLog.NONE;
+            for (long bytes = 0; taken < count && bytes < PAGE_BYTES_MAX; taken++) {
                 Cancellation.step();
-                int write = shown(newest, mark);
+                last = writes[reverse ? count - 1 - taken : taken];
+                int write = shown(last, mark);
                 if (write != WriteLog.NONE) {
-                    page.add(new OwnRow(log.key(write), log.value(write)));
+                    ByteSlice value = log.value(write);
+                    page.add(new OwnRow(log.key(write), value));
+                    bytes += value == null ? 0 : value.length();
                 }
             }
-            if (count == to - from) {
+            if (taken == to - from) {
                 return null;
             }
             return reverse
-                    ? new KeyRange(range.start(), log.key(writes[0]))
-                    : new KeyRange(log.key(writes[count - 1]).successor(), end);
+                    ? new KeyRange(range.start(), log.key(last))
+                    : new KeyRange(log.key(last).successor(), end);
         }
     }
 

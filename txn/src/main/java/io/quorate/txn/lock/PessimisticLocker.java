@@ -1,5 +1,6 @@
 package io.quorate.txn.lock;
 
+import io.quorate.txn.call.ValueBudget;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -56,7 +57,7 @@ public final class PessimisticLocker {
     }
 
     /// Locks keys, given in ascending order. Returns a row for
-    /// each. What was locked before an error is thrown is in the table; a key without a value of which
+    /// each, with its value as a [ValueBudget] keeps it. What was locked before an error is thrown is in the table; a key without a value of which
     /// the newest was asked for is not locked.
     public SortedMap<ByteSlice, LockedRow> lock(
             LockTable table, List<ByteSlice> keys, LockRequest request) {
@@ -118,6 +119,7 @@ public final class PessimisticLocker {
         final LockWait wait;
         final Deque<Part> open = new ArrayDeque<>();
         final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
+        final ValueBudget budget = ValueBudget.ofLocks();
 
         /// Keys that an unanswered request may have locked at a newer version. A plain request would find that lock
         /// and not tell.
@@ -156,7 +158,7 @@ public final class PessimisticLocker {
                 parts.add(open.removeFirst());
             } while (!alone && !open.isEmpty());
             List<Supplier<SendResult>> requests = new ArrayList<>();
-            parts.forEach(part -> requests.add(() -> ask(part)));
+            parts.forEach(part -> requests.add(() -> withinBudget(ask(part))));
             List<SendResult> results = Fanout.all(calls.env(), "lock", requests);
             // What was locked is noted before any failure is thrown.
             for (int i = 0; i < parts.size(); i++) {
@@ -165,6 +167,12 @@ public final class PessimisticLocker {
             for (int i = 0; i < parts.size(); i++) {
                 handle(parts.get(i), results.get(i));
             }
+        }
+
+        private SendResult withinBudget(SendResult result) {
+            return result instanceof SendResult.Answered(RegionReply.Locked locked) && locked.error() == null
+                    ? new SendResult.Answered(new RegionReply.Locked(null, budget.keepAll(locked.values()), locked.forUpdate()))
+                    : result;
         }
 
         private ByteSlice primaryFor(Part part) {

@@ -1,5 +1,8 @@
 package io.quorate.txn.read;
 
+import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.api.Transaction;
+import java.util.Collections;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Promise;
@@ -95,7 +98,7 @@ public final class SnapshotReader {
 
     public @Nullable ByteSlice get(ByteSlice key) {
         List<ByteSlice> alone = List.of(key);
-        Part part = getBatch(alone);
+        Part part = getBatch(alone, null);
         return part.values() == null ? getAll(alone).get(key) : part.values().getFirst();
     }
 
@@ -125,10 +128,15 @@ public final class SnapshotReader {
 
     /// The keys that have a value, with it, in no order. Keys come in ascending order.
     public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys) {
+        return getAll(keys, ValueBudget.unlimited());
+    }
+
+    /// As [#getAll(List)], with values as the budget keeps them. Incomplete if it [stops][ValueBudget#isStopped].
+    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
         Map<ByteSlice, ByteSlice> found = HashMap.newHashMap(keys.size());
         List<ByteSlice> open = keys;
         Waiting waiting = new Waiting();
-        for (int tries = 0; !open.isEmpty(); tries++) {
+        for (int tries = 0; !open.isEmpty() && !budget.isStopped(); tries++) {
             if (tries > 0) {
                 waiting.pause();
             }
@@ -137,7 +145,7 @@ public final class SnapshotReader {
                 for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
                     int to = Math.min(from + PART_KEYS_MAX, batch.size());
                     List<ByteSlice> part = batch.subList(from, to);
-                    parts.add(() -> getBatch(part));
+                    parts.add(() -> getBatch(part, budget));
                 }
             }
             List<ByteSlice> again = new ArrayList<>();
@@ -158,11 +166,12 @@ public final class SnapshotReader {
         return found;
     }
 
-    /// The rows of each range, or null where there are `rowsMax` or more.
+    /// The rows of each range, or null where there are `rowsMax` or more. All are null if they are too large together.
     ///
     /// @param ranges in order, without overlaps
     public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
         List<Supplier<List<KeyValue>>> parts = new ArrayList<>();
+        ValueBudget budget = ValueBudget.stopping(Transaction.SCAN_EACH_BYTES_MAX);
         List<KeyRange> some = ranges.stream().filter(range -> !range.isEmpty()).toList();
         if (reads != null) {
             some.forEach(reads::add);
@@ -172,11 +181,14 @@ public final class SnapshotReader {
             for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
                 int to = Math.min(from + PART_KEYS_MAX, batch.size());
                 List<KeyRange> part = batch.subList(from, to);
-                parts.add(() -> fronts(part, rowsMax));
+                parts.add(() -> fronts(part, rowsMax, budget));
             }
         }
         List<KeyValue> found = new ArrayList<>();
         Fanout.all(calls.env(), "scan-each", parts).forEach(found::addAll);
+        if (budget.isStopped()) {
+            return Collections.nCopies(ranges.size(), null);
+        }
         List<@Nullable List<KeyValue>> rows = new ArrayList<>(ranges.size());
         int at = 0;
         for (KeyRange range : ranges) {
@@ -191,12 +203,12 @@ public final class SnapshotReader {
     }
 
     /// The rows of all ranges one after the other, `limit` of each at least if it has so many.
-    private List<KeyValue> fronts(List<KeyRange> ranges, int limit) {
+    private List<KeyValue> fronts(List<KeyRange> ranges, int limit, ValueBudget budget) {
         List<KeyValue> rows = new ArrayList<>();
         Deque<KeyRange> open = new ArrayDeque<>(ranges);
         Waiting waiting = new Waiting();
-        while (!open.isEmpty()) {
-            List<KeyRange> asked = List.copyOf(open);
+        while (!open.isEmpty() && !budget.isStopped()) {
+ List<KeyRange> asked = List.copyOf(open);
             RegionReply.Rows page =
                     tryOnce(
                             RegionReply.Rows.class,
@@ -214,8 +226,14 @@ public final class SnapshotReader {
             if (page == null) {
                 continue;
             }
-            rows.addAll(page.rows());
             keysRead.add(page.rows().size());
+            for (KeyValue row : page.rows()) {
+                budget.count(row.key().length() + row.value().length());
+            }
+            if (budget.isStopped()) {
+                return List.of();
+            }
+            rows.addAll(page.rows());
             ByteSlice resumeAt = page.resumeAt();
             if (resumeAt == null) {
                 return rows;
@@ -352,13 +370,17 @@ public final class SnapshotReader {
         }
     }
 
-    private Part getBatch(List<ByteSlice> keys) {
+    /// @param budget null for a single key
+    private Part getBatch(List<ByteSlice> keys, @Nullable ValueBudget budget) {
         if (reads != null) {
             keys.forEach(reads::add);
         }
         Waiting waiting = new Waiting();
         List<@Nullable ByteSlice> found = List.of();
         while (true) {
+            if (budget != null && budget.isStopped()) {
+                return new Part(keys, null);
+            }
             List<ByteSlice> open = found.isEmpty() ? keys : keys.subList(found.size(), keys.size());
             int bytesMax = open.size() == 1 ? Integer.MAX_VALUE : PAGE_BYTES_MAX;
             Timestamp read = snapshot.get();
@@ -389,10 +411,11 @@ public final class SnapshotReader {
                     "one answer for each key that was read, %d of %d",
                     count,
                     open.size());
+            List<@Nullable ByteSlice> kept = budget == null ? values.values() : budget.keepAll(values.values());
             if (count == keys.size()) {
-                return new Part(keys, values.values());
+                return new Part(keys, kept);
             }
-            found = joined(found, values.values());
+            found = joined(found, kept);
             if (found.size() == keys.size()) {
                 return new Part(keys, found);
             }
