@@ -1,5 +1,6 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr.And;
 import io.quorate.sql.algebra.Expr.Call;
 import io.quorate.sql.algebra.Expr.ColumnRef;
@@ -24,6 +25,7 @@ public final class Exprs {
         if (children.isEmpty()) {
             return mapping.apply(expr);
         }
+        Cancellation.step();
         List<Expr> changed = new ArrayList<>(children.size());
         boolean different = false;
         for (Expr child : children) {

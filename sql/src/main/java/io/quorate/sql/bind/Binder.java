@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds statements. Immutable, shared by all sessions.
 public final class Binder {
+    /// The protocol counts the columns of a result in 16 bits.
+    private static final int COLUMNS_MAX = 65_535;
+
     private final Functions functions;
 
     public Binder(Functions functions) {
@@ -111,6 +114,9 @@ public final class Binder {
                 withOf(statement),
                 (change, scope, position) -> changeInWith(binding, change, scope, position));
         BoundStatement bound = byKind(binding, statement);
+        if (bound.columns().size() > COLUMNS_MAX) {
+            throw new QuorateException(ErrorCode.TOO_MANY_COLUMNS, "target lists can have at most " + COLUMNS_MAX + " entries");
+        }
         return new Bound(bound, binding.privileges());
     }
 

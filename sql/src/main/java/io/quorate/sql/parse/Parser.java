@@ -38,7 +38,7 @@ public final class Parser {
                 return statements;
             }
             int start = tokens.peek().start();
-            Statement statement = grammar.systemTimes.around(grammar.statements.statement());
+            Statement statement = statement(grammar);
             if (!tokens.at(";") && !tokens.at(TokenKind.END)) {
                 throw tokens.syntaxError();
             }
@@ -50,7 +50,7 @@ public final class Parser {
     /// Exactly one statement; a semicolon behind it does no harm.
     public static Statement parseStatement(String sql) {
         Grammar grammar = new Grammar(sql);
-        Statement statement = grammar.systemTimes.around(grammar.statements.statement());
+        Statement statement = statement(grammar);
         while (grammar.tokens.accept(";")) {
             grammar.tokens.forget();
         }
@@ -60,13 +60,17 @@ public final class Parser {
     /// An expression alone, such as a stored default.
     public static Expression parseExpression(String sql) {
         Grammar grammar = new Grammar(sql);
-        return whole(grammar, grammar.expressions.expression());
+        return whole(grammar, grammar.tokens.parse(grammar.expressions::expression));
     }
 
     /// A type alone, such as the argument of `regtype`.
     public static TypeName parseType(String sql) {
         Grammar grammar = new Grammar(sql);
         return whole(grammar, grammar.types.type());
+    }
+
+    private static Statement statement(Grammar grammar) {
+        return grammar.tokens.parse(() -> grammar.systemTimes.around(grammar.statements.statement()));
     }
 
     private static <T> T whole(Grammar grammar, T result) {

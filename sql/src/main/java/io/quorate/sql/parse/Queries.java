@@ -41,7 +41,7 @@ final class Queries {
     /// out to be the first operand of an expression.
     boolean atBracketedStart() {
         int ahead = 0;
-        while (tokens.peek(ahead).is("(")) {
+        while (ahead <= Tokens.DEPTH_MAX && tokens.peek(ahead).is("(")) {
             ahead++;
         }
         return ahead > 0 && isStart(ahead);

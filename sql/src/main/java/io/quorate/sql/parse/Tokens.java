@@ -1,5 +1,8 @@
 package io.quorate.sql.parse;
 
+import java.util.function.Supplier;
+import io.quorate.common.env.Cancellation;
+import java.util.Arrays;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -16,14 +19,13 @@ import java.util.List;
 /// like
 /// the grammar.
 final class Tokens {
-    /// How deep the parsers may call themselves; brackets around a query take two levels.
-    /// `DepthTest` shows that
-    /// this fits a small stack.
-    private static final int DEPTH_MAX = 500;
+    /// How deep the parsers may call themselves; brackets around a query take two levels. This fits the launcher's stack of
+    /// 8 MiB. On a smaller one, an overflow ends in the same error.
+    static final int DEPTH_MAX = 5_000;
 
     /// How high a tree may grow: besides nesting, one level for each operator of a chain like
     /// `a || b || c`. Whoever walks the tree may do so recursively.
-    private static final int HEIGHT_MAX = 1_000;
+    private static final int HEIGHT_MAX = 5_000;
 
     /// A token, until it is forgotten.
     private static final long TOKEN_BYTES = 40;
@@ -31,6 +33,9 @@ final class Tokens {
     // What a token adds to the syntax tree.
     private static final long PUNCTUATION_BYTES = 8;
     private static final long NODE_BYTES = 80;
+
+    /// A longer statement can be cancelled while it is parsed.
+    private static final int UNCHECKED_TOKENS = 1_000;
 
     private final String source;
     private final boolean isSent;
@@ -42,7 +47,7 @@ final class Tokens {
     private int halfReadTokens;
 
     /// By depth: the height of the tree read so far at that depth.
-    private final int[] heights = new int[DEPTH_MAX + 1];
+    private int[] heights = new int[16];
 
     /// @param isSent whether the source is the text of a client
     Tokens(String source, boolean isSent) {
@@ -61,6 +66,9 @@ final class Tokens {
             Token token = lexer.next();
             if (isSent) {
                 StatementMemory.addToSyntax(TOKEN_BYTES + treeBytes(token));
+                if (read.size() >= UNCHECKED_TOKENS) {
+ Cancellation.step();
+ }
             }
             read.add(token);
         }
@@ -275,6 +283,9 @@ final class Tokens {
         if (depth > DEPTH_MAX) {
             throw tooDeep();
         }
+        if (depth == heights.length) {
+            heights = Arrays.copyOf(heights, 2 * depth);
+        }
         heights[depth] = 0;
     }
 
@@ -288,6 +299,15 @@ final class Tokens {
     void grow() {
         heights[depth]++;
         if (heights[depth] > HEIGHT_MAX) {
+            throw tooDeep();
+        }
+    }
+
+    /// Runs a parser over these tokens.
+    <T> T parse(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (StackOverflowError smallStack) {
             throw tooDeep();
         }
     }

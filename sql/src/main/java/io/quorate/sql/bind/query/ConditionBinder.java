@@ -1,5 +1,6 @@
 package io.quorate.sql.bind.query;
 
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
@@ -166,9 +167,10 @@ final class ConditionBinder {
 
     private Expr between(Condition.Between between) {
         int position = between.position();
-        Expr operand = expressions.bind(between.operand());
-        Expr low = expressions.bind(between.low());
-        Expr high = expressions.bind(between.high());
+        int boundUses = between.symmetric() ? 2 : 1;
+        Expr operand = repeated(between.operand(), 2 * boundUses);
+        Expr low = repeated(between.low(), boundUses);
+        Expr high = repeated(between.high(), boundUses);
         Expr inside = inside(operand, low, high, between.negated(), position);
         if (!between.symmetric()) {
             return inside;
@@ -177,6 +179,15 @@ final class ConditionBinder {
         return between.negated()
                 ? new Expr.And(List.of(inside, reversed))
                 : new Expr.Or(List.of(inside, reversed));
+    }
+
+    /// Binds an operand that will stand in several places.
+    private Expr repeated(Expression operand, int uses) {
+        Binding binding = expressions.binding();
+        long before = binding.expressions();
+        Expr bound = expressions.bind(operand);
+        binding.repeat(binding.expressions() - before, uses - 1, operand.position());
+        return bound;
     }
 
     private Expr inside(Expr operand, Expr low, Expr high, boolean negated, int position) {
@@ -196,7 +207,10 @@ final class ConditionBinder {
         if (list.operand() instanceof Compound.Row operand) {
             return inRows(list, operand);
         }
+        Binding binding = expressions.binding();
+        long before = binding.expressions();
         Expr operand = expressions.bind(list.operand());
+        long operandSize = binding.expressions() - before;
         List<Expr> values =
                 list.values().size() < Expr.InList.HASHED_SIZE
                         ? expressions.bindAll(list.values())
@@ -208,6 +222,7 @@ final class ConditionBinder {
         values.forEach(value -> types.add(value.type()));
         SqlType common = CommonType.selectOrNull(types);
         if (common == null) {
+            binding.repeat(operandSize, values.size() - 1, position);
             return inMixedList(operand, values, list.negated(), position);
         }
         ResolvedOperator equality = operators.resolve("=", common, common, position);
@@ -217,8 +232,11 @@ final class ConditionBinder {
         for (Expr value : values) {
             children.add(coercer.toArgument(value, equality.argumentTypes().get(1), position));
         }
-        return inFixedFirst(
-                new Expr.InList(Callee.of(equality), children, list.negated()), position);
+        Expr bound = inFixedFirst(new Expr.InList(Callee.of(equality), children, list.negated()), position);
+        if (!(bound instanceof Expr.InList)) {
+            binding.repeat(operandSize, bound.children().size() - 1, position);
+        }
+        return bound;
     }
 
     /// Values that are the same for all rows are looked at first, as PostgreSQL does: where they decide, the

@@ -94,6 +94,7 @@ public final class ExpressionBinder {
 
     /// May be of type unknown, for untyped literals and parameters.
     public Expr bind(Expression expression) {
+        binding.countExpression();
         StatementMemory.addToPlan(
                 expression instanceof Expression.Atom
                         ? StatementMemory.EXPRESSION_BYTES

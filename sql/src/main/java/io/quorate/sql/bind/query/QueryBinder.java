@@ -1,5 +1,7 @@
 package io.quorate.sql.bind.query;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
@@ -219,28 +221,65 @@ public final class QueryBinder {
         return common.withTypmod(CommonType.typmod(types, common));
     }
 
-    private BoundRel setOperation(Query.SetOperation operation, Scope scope, boolean settled) {
-        BoundRel left = bind(operation.left(), scope, false);
-        BoundRel right = bind(operation.right(), scope, false);
+    /// Binds a chain of set operations from left to right without recursion. Adjacent unions of one kind and the same
+    /// column types become a balanced tree, so that a row passes few operators.
+    private BoundRel setOperation(Query.SetOperation last, Scope scope, boolean settled) {
+        Deque<Query.SetOperation> chain = new ArrayDeque<>(List.of(last));
+        while (chain.getFirst().left().body() instanceof Query.SetOperation earlier
+                && chain.getFirst().left().isPlain()) {
+            chain.addFirst(earlier);
+        }
+        BoundRel first = bind(chain.getFirst().left(), scope, false);
+        List<OutputColumn> columns = first.columns();
+        List<Rel> branches = new ArrayList<>(List.of(first.rel()));
+        Query.SetOperation run = chain.getFirst();
+        for (Query.SetOperation operation : chain) {
+            BoundRel right = bind(operation.right(), scope, false);
+            List<SqlType> types = commonTypes(operation, columns, right.columns(), settled && operation == last);
+            String name = operation.kind().name();
+            int position = operation.right().position();
+            boolean extendsRun =
+                    operation.kind() == Query.SetKind.UNION
+                            && run.kind() == Query.SetKind.UNION
+                            && operation.all() == run.all()
+                            && branches.getLast().types().equals(types);
+            if (!extendsRun) {
+                Rel left = toTypes(new BoundRel(balanced(run, branches), columns), types, name, position);
+                branches = new ArrayList<>(List.of(left));
+            }
+            branches.add(toTypes(right, types, name, position));
+            run = operation;
+            columns = new ArrayList<>();
+            for (int i = 0; i < types.size(); i++) {
+                columns.add(OutputColumn.computed(first.columns().get(i).name(), types.get(i)));
+            }
+        }
+        return new BoundRel(balanced(run, branches), columns);
+    }
+
+    private static List<SqlType> commonTypes(
+            Query.SetOperation operation, List<OutputColumn> left, List<OutputColumn> right, boolean settled) {
         String name = operation.kind().name();
         int position = operation.right().position();
-        if (left.columns().size() != right.columns().size()) {
+        if (left.size() != right.size()) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
                     "each " + name + " query must have the same number of columns",
                     position);
         }
         List<SqlType> types = new ArrayList<>();
-        for (int i = 0; i < left.columns().size(); i++) {
-            types.add(
-                    commonType(
-                            List.of(left.columns().get(i).type(), right.columns().get(i).type()),
-                            settled || !operation.all(),
-                            name,
-                            position));
+        for (int i = 0; i < left.size(); i++) {
+            types.add(commonType(List.of(left.get(i).type(), right.get(i).type()), settled || !operation.all(), name, position));
         }
         if (!operation.all()) {
             types.forEach(type -> Sorting.requireEquality(type, position));
+        }
+        return types;
+    }
+
+    private static Rel balanced(Query.SetOperation operation, List<Rel> branches) {
+        if (branches.size() == 1) {
+            return branches.getFirst();
         }
         Rel.SetKind kind =
                 switch (operation.kind()) {
@@ -248,17 +287,12 @@ public final class QueryBinder {
                     case INTERSECT -> Rel.SetKind.INTERSECT;
                     case EXCEPT -> Rel.SetKind.EXCEPT;
                 };
-        Rel rel =
-                new Rel.SetOperation(
-                        kind,
-                        operation.all(),
-                        toTypes(left, types, name, position),
-                        toTypes(right, types, name, position));
-        List<OutputColumn> columns = new ArrayList<>();
-        for (int i = 0; i < types.size(); i++) {
-            columns.add(OutputColumn.computed(left.columns().get(i).name(), types.get(i)));
-        }
-        return new BoundRel(rel, columns);
+        int middle = (branches.size() + 1) / 2;
+        return new Rel.SetOperation(
+                kind,
+                operation.all(),
+                balanced(operation, branches.subList(0, middle)),
+                balanced(operation, branches.subList(middle, branches.size())));
     }
 
     private Rel toTypes(BoundRel side, List<SqlType> types, String name, int position) {

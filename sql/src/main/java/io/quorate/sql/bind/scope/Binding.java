@@ -1,5 +1,7 @@
 package io.quorate.sql.bind.scope;
 
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.access.RequiredPrivileges;
@@ -21,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /// What the binders of one statement share. For one thread.
 public final class Binding {
+    /// A repeated operand may have this many expressions, or that many times those that the statement has by itself.
+    private static final int REPEATED_SIZE_MAX = 20_000;
+
+    private static final int REPEATED_FACTOR_MAX = 8;
+
     private final Functions functions;
     private final BindContext context;
     private final ParameterTypes parameters;
@@ -33,6 +40,8 @@ public final class Binding {
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
     private int commonTables;
+    private long writtenExpressions;
+    private long expressions;
     private boolean exposesRowKeys;
     private @Nullable With statementWith;
     private @Nullable Changes changes;
@@ -172,6 +181,35 @@ public final class Binding {
 
     public OpenLiterals literals() {
         return literals;
+    }
+
+    /// Counts an expression that is being bound.
+    public void countExpression() {
+        Binding statement = statement();
+        statement.writtenExpressions++;
+        statement.expressions++;
+        Cancellation.step();
+    }
+
+    /// The expressions bound so far, with their repetitions.
+    public long expressions() {
+        return statement().expressions;
+    }
+
+    /// Notes that an operand of `size` expressions stands in further places, as that of BETWEEN does. Nested, that grows
+    /// exponentially: 54001.
+    public void repeat(long size, int times, int position) {
+        Binding statement = statement();
+        statement.expressions += size * times;
+        if (size > REPEATED_SIZE_MAX && size > REPEATED_FACTOR_MAX * statement.writtenExpressions) {
+            throw Errors.error(ErrorCode.STATEMENT_TOO_COMPLEX, "statement is too complex", position)
+                    .withDetail("BETWEEN and IN repeat their operands, and are nested too deeply.");
+        }
+        StatementMemory.addToPlan(size * times * StatementMemory.EXPRESSION_BYTES);
+    }
+
+    private Binding statement() {
+        return outer == null ? this : outer.statement();
     }
 
     public int nextCommonTable() {
