@@ -1,5 +1,7 @@
 package io.quorate.sql.integrity;
 
+import io.quorate.sql.exec.scan.KeyReader;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
@@ -15,12 +17,12 @@ final class Lookups {
 
     private record Lookup(ByteSlice key, Consumer<@Nullable ByteSlice> verifier) {}
 
-    private final Transaction transaction;
+    private final KeyReader reader;
     private final List<Lookup> pending = new ArrayList<>();
     private long bytes;
 
     Lookups(Transaction transaction) {
-        this.transaction = transaction;
+        this.reader = new KeyReader(transaction);
     }
 
     /// @param retainedBytes about how much `verifier` keeps alive
@@ -37,9 +39,16 @@ final class Lookups {
         if (pending.isEmpty()) {
             return;
         }
-        Map<ByteSlice, ByteSlice> values =
-                transaction.getAll(pending.stream().map(Lookup::key).distinct().toList());
-        pending.forEach(lookup -> lookup.verifier().accept(values.get(lookup.key())));
+        reader.start(pending.stream().map(Lookup::key).toList());
+        KeyValue found = reader.next();
+        for (Lookup lookup : pending) {
+            if (found != null && found.key().equals(lookup.key())) {
+                lookup.verifier().accept(found.value());
+                found = reader.next();
+            } else {
+                lookup.verifier().accept(null);
+            }
+        }
         pending.clear();
         bytes = 0;
     }

@@ -1,5 +1,9 @@
 package io.quorate.sql.json;
 
+import io.quorate.sql.decimal.Decimals;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.math.BigDecimal;
@@ -17,22 +21,43 @@ public sealed interface Json {
     /// JSON's null, which is a value; not SQL's.
     record Null() implements Json {
         public static final Null INSTANCE = new Null();
+
+        @Override
+        public long heapBytes() {
+            return 0;
+        }
     }
 
     record Bool(boolean value) implements Json {
         private static final Bool TRUE = new Bool(true);
         private static final Bool FALSE = new Bool(false);
+
+        @Override
+        public long heapBytes() {
+            return 0;
+        }
     }
 
     /// Finite, with as many digits after the point as were written.
-    record Number(BigDecimal value) implements Json {}
+    record Number(BigDecimal value) implements Json {
+        @Override
+        public long heapBytes() {
+            return 16 + Decimals.heapBytes(value);
+        }
+    }
 
-    record Text(String value) implements Json {}
+    record Text(String value) implements Json {
+        @Override
+        public long heapBytes() {
+            return 56L + value.length();
+        }
+    }
 
-    record Array(List<Json> elements) implements Json {}
+    /// @param depth the levels of containers, this one included
+    record Array(List<Json> elements, long heapBytes, int depth) implements Json {}
 
     /// @param members in the order of [#compareKeys]
-    record Object(Map<String, Json> members) implements Json {
+    record Object(Map<String, Json> members, long heapBytes, int depth) implements Json {
         public @Nullable Json get(String key) {
             return members.get(key);
         }
@@ -45,19 +70,19 @@ public sealed interface Json {
     /// Within the limits of numeric: 22003 beyond 131,072 digits before the point; digits beyond
     /// 16,383 after it are rounded away.
     static Json of(BigDecimal value) {
-        if (value.signum() != 0 && (long) value.precision() - value.scale() > 131_072) {
-            throw new QuorateException(
-                    ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
-        }
-        if (value.scale() < 0) {
-            return new Number(value.setScale(0));
-        }
-        return new Number(
-                value.scale() > 16_383 ? value.setScale(16_383, RoundingMode.HALF_UP) : value);
+        return new Number(Decimals.fit(value));
     }
 
+    /// 53200 or 54000 if the statement has no memory for it.
     static Json of(List<Json> elements) {
-        return new Array(Collections.unmodifiableList(elements));
+        long bytes = 80;
+        int depth = 0;
+        for (Json element : elements) {
+            bytes += 6 + element.heapBytes();
+            depth = Math.max(depth, element.depth());
+        }
+        JsonMemory.count(bytes);
+        return new Array(Collections.unmodifiableList(elements), bytes, depth + 1);
     }
 
     /// Brings the members into their order.
@@ -65,10 +90,16 @@ public sealed interface Json {
         List<String> keys = new ArrayList<>(members.keySet());
         keys.sort(Json::compareKeys);
         Map<String, Json> sorted = LinkedHashMap.newLinkedHashMap(keys.size());
+        long bytes = 160;
+        int depth = 0;
         for (String key : keys) {
-            sorted.put(key, members.get(key));
+            Json value = Check.present(members.get(key), "a member has a value");
+            sorted.put(key, value);
+            bytes += 88 + key.length() + value.heapBytes();
+            depth = Math.max(depth, value.depth());
         }
-        return new Object(Collections.unmodifiableMap(sorted));
+        JsonMemory.count(bytes);
+        return new Object(Collections.unmodifiableMap(sorted), bytes, depth + 1);
     }
 
     /// Shorter keys first, by their bytes in UTF-8; keys of one length by these bytes.
@@ -99,6 +130,15 @@ public sealed interface Json {
             length += c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate(c) ? 2 : 3;
         }
         return length;
+    }
+
+    /// About what it takes on the heap, in constant time. A part that occurs twice counts twice, so this also bounds the
+    /// work of a walk over it.
+    long heapBytes();
+
+    /// 0 for a scalar.
+    default int depth() {
+        return 0;
     }
 
     /// `jsonb_typeof`.

@@ -18,4 +18,9 @@ interface JsonBuilder<T> {
 
     /// @param keys may repeat
     T object(List<String> keys, List<T> values, int start, int end);
+
+    /// What a value takes with all its parts; 0 if unknown.
+    default long heapBytes(T value) {
+        return 0;
+    }
 }

@@ -26,9 +26,20 @@ public final class JsonBytes {
     private static final int ARRAY = 5;
     private static final int OBJECT = 6;
 
-    private JsonBytes() {}
+    private final ByteReader in;
 
+    /// Of what is read so far.
+    private long heapBytes;
+
+    private JsonBytes(ByteReader in) {
+        this.in = in;
+    }
+
+    /// 54001 for a document that is nested too deeply to be read again.
     public static void write(Json json, ByteWriter out) {
+        if (json.depth() > JsonReader.DEPTH_MAX) {
+            throw JsonReader.tooDeep();
+        }
         out.putByte(VERSION);
         put(json, out);
     }
@@ -38,7 +49,7 @@ public final class JsonBytes {
         if (version != VERSION) {
             throw new CorruptBytes("a jsonb of version " + version);
         }
-        return get(in, 0);
+        return new JsonBytes(in).get(0);
     }
 
     private static void put(Json json, ByteWriter out) {
@@ -71,7 +82,15 @@ public final class JsonBytes {
         }
     }
 
-    private static Json get(ByteReader in, int depth) {
+    private Json get(int depth) {
+        long before = heapBytes;
+        Json value = uncounted(depth);
+        heapBytes = before + value.heapBytes();
+        JsonMemory.count(heapBytes);
+        return value;
+    }
+
+    private Json uncounted(int depth) {
         if (depth > JsonReader.DEPTH_MAX) {
             throw new CorruptBytes("a jsonb nested too deep");
         }
@@ -90,7 +109,7 @@ public final class JsonBytes {
                 int count = in.getCount();
                 List<Json> elements = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    elements.add(get(in, depth + 1));
+                    elements.add(get(depth + 1));
                 }
                 yield Json.of(elements);
             }
@@ -98,7 +117,7 @@ public final class JsonBytes {
                 int count = in.getCount();
                 Map<String, Json> members = LinkedHashMap.newLinkedHashMap(count);
                 for (int i = 0; i < count; i++) {
-                    members.put(in.getString(), get(in, depth + 1));
+                    members.put(in.getString(), get(depth + 1));
                 }
                 yield Json.of(members);
             }

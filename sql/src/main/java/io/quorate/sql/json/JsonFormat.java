@@ -1,5 +1,6 @@
 package io.quorate.sql.json;
 
+import java.util.HexFormat;
 import io.quorate.common.memory.StatementMemory;
 import java.util.Iterator;
 import java.util.Map;
@@ -7,6 +8,9 @@ import java.util.Map;
 /// Values of `jsonb` as text.
 public final class JsonFormat {
     private static final int INDENT = 4;
+
+    /// A long string is counted after each so many characters.
+    private static final int COUNTED_CHARACTERS = 1 << 16;
 
     private final StringBuilder out;
     private final boolean pretty;
@@ -34,6 +38,9 @@ public final class JsonFormat {
     public static void quote(String text, StringBuilder out) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {
+            if (i % COUNTED_CHARACTERS == COUNTED_CHARACTERS - 1) {
+                JsonMemory.count(3L * out.length());
+            }
             char c = text.charAt(i);
             switch (c) {
                 case '"' -> out.append("\\\"");
@@ -45,7 +52,7 @@ public final class JsonFormat {
                 case '\t' -> out.append("\\t");
                 default -> {
                     if (c < ' ') {
-                        out.append("\\u%04x".formatted((int) c));
+                        out.append("\\u00").append(HexFormat.of().toHexDigits((byte) c));
                     } else {
                         out.append(c);
                     }
@@ -96,7 +103,7 @@ public final class JsonFormat {
     }
 
     private void line(int depth) {
-        StatementMemory.need(3L * out.length());
+        JsonMemory.count(3L * out.length());
         if (pretty) {
             out.append('\n').repeat(' ', depth * INDENT);
         }

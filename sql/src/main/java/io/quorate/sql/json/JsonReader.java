@@ -33,7 +33,7 @@ final class JsonReader<T> {
     private int end;
     private String value = "";
     private int depth;
-    private long valueCount;
+    private long heapBytes;
 
     JsonReader(String text, JsonBuilder<T> builder) {
         this.text = text;
@@ -51,7 +51,15 @@ final class JsonReader<T> {
     }
 
     private T value() {
-        StatementMemory.need(++valueCount * VALUE_BYTES);
+        long before = heapBytes;
+        heapBytes += VALUE_BYTES;
+        T made = uncountedValue();
+        heapBytes = Math.max(heapBytes, before + builder.heapBytes(made));
+        JsonMemory.count(heapBytes);
+        return made;
+    }
+
+    private T uncountedValue() {
         if (is('{')) {
             return object();
         }
@@ -117,9 +125,7 @@ final class JsonReader<T> {
     /// Answers where the opening bracket stands.
     private int enter() {
         if (++depth > DEPTH_MAX) {
-            throw new QuorateException(
-                            ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
-                    .withDetail("JSON may be nested " + DEPTH_MAX + " levels deep.");
+            throw tooDeep();
         }
         int from = start;
         advance();
@@ -231,6 +237,11 @@ final class JsonReader<T> {
         return token == Token.END
                 ? syntax("The input string ended unexpectedly.")
                 : syntax(expectation + '"' + text.substring(start, end) + "\".");
+    }
+
+    static QuorateException tooDeep() {
+        return new QuorateException(ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+                .withDetail("JSON may be nested " + DEPTH_MAX + " levels deep.");
     }
 
     static QuorateException invalidToken(String token) {

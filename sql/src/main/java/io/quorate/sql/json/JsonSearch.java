@@ -1,5 +1,6 @@
 package io.quorate.sql.json;
 
+import io.quorate.common.env.Cancellation;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,7 @@ public final class JsonSearch {
     }
 
     private static boolean innerContains(Json value, Json wanted) {
+        Cancellation.step();
         return wanted.isScalar()
                 ? value.isScalar() && JsonOrder.compare(value, wanted) == 0
                 : containerHolds(value, wanted);

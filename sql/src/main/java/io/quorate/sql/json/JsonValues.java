@@ -1,5 +1,7 @@
 package io.quorate.sql.json;
 
+import io.quorate.common.memory.MemoryPool;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import java.math.BigDecimal;
@@ -9,13 +11,16 @@ import java.util.Map;
 
 /// Makes values of `jsonb` out of a text: of equal keys the last one stays.
 public final class JsonValues implements JsonBuilder<Json> {
-    private static final JsonValues INSTANCE = new JsonValues();
+    /// For numbers such as `1e130000`, which are kept with all their digits.
+    private static final long EXPANDED_BYTES_MAX = 16 << 20;
+
+    private long expandedBytes;
 
     private JsonValues() {}
 
     /// 22P02 for what is no JSON, 22P05 for `\u0000`, which no text can hold.
     public static Json parse(String text) {
-        return new JsonReader<>(text, INSTANCE).read();
+        return new JsonReader<>(text, new JsonValues()).read();
     }
 
     @Override
@@ -34,15 +39,20 @@ public final class JsonValues implements JsonBuilder<Json> {
         };
     }
 
-    private static Json number(String digits) {
-        try {
-            return Json.of(new BigDecimal(digits));
-        } catch (NumberFormatException hugeExponent) {
-            throw new QuorateException(
-                    ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE,
-                    "value overflows numeric format",
-                    hugeExponent);
+    private Json number(String digits) {
+        Json number = new Json.Number(Decimals.parse(digits));
+        if (number.heapBytes() > 1_024 + digits.length()) {
+            expandedBytes += number.heapBytes();
         }
+        if (expandedBytes > EXPANDED_BYTES_MAX) {
+            throw MemoryPool.exceeded("a jsonb value", "expanded exponents", EXPANDED_BYTES_MAX);
+        }
+        return number;
+    }
+
+    @Override
+    public long heapBytes(Json value) {
+        return value.heapBytes();
     }
 
     @Override

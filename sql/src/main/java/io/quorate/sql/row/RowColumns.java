@@ -13,6 +13,8 @@ import java.util.List;
 
 /// Puts stored rows into columns, some columns of a table only. For one thread.
 public final class RowColumns {
+    private static final int LONG_KEY_BYTES = 256;
+
     private final SqlType[] keyTypes;
 
     /// By the column's place in the key: where it goes, -1 for nowhere.
@@ -24,6 +26,7 @@ public final class RowColumns {
     private final int storedCount;
     private final ColumnSource.Stored[] missing;
     private final int[] missingAt;
+    private final int defaultBytes;
     private final Column[] columns;
 
     /// Which columns the current row had. Kept only where others have a value for older rows.
@@ -66,6 +69,13 @@ public final class RowColumns {
                         .mapToObj(i -> (ColumnSource.Stored) sources.get(i))
                         .toArray(ColumnSource.Stored[]::new);
         seen = new boolean[columns.length];
+        defaultBytes = Arrays.stream(missing).map(ColumnSource.Stored::missing).mapToInt(older -> older == null ? 0 : older.length()).sum();
+    }
+
+    /// The stored size of what [#set] may decode: the value, a long key, and the defaults of columns that are younger than
+    /// the row.
+    public int bytesOf(ByteSlice key, ByteSlice value) {
+        return value.length() + defaultBytes + (key.length() < LONG_KEY_BYTES ? 0 : key.length());
     }
 
     public Column[] columns() {

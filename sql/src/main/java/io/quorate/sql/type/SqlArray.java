@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An array value of any number of dimensions. Immutable: nobody changes the arrays handed in.
-public final class SqlArray {
+public final class SqlArray implements ValueSize.Sized {
     /// PostgreSQL's `MAXDIM`.
     public static final int DIMENSIONS_MAX = 6;
 
@@ -16,6 +16,9 @@ public final class SqlArray {
     private final int[] lengths;
     private final int[] lowerBounds;
     private final @Nullable Object[] elements;
+
+    /// 0 until it is asked for. Threads that race compute the same.
+    private volatile long heapBytes;
 
     /// @param lengths one per dimension, none for the empty array
     /// @param elements in row-major order
@@ -76,6 +79,18 @@ public final class SqlArray {
 
     public static SqlArray empty(SqlType elementType) {
         return new SqlArray(elementType, new int[0], new int[0], new Object[0]);
+    }
+
+    @Override
+    public long heapBytes() {
+        long bytes = heapBytes;
+        if (bytes == 0) {
+            for (Object element : elements) {
+                bytes += ValueSize.ofElement(element);
+            }
+            heapBytes = bytes;
+        }
+        return bytes;
     }
 
     public SqlType elementType() {

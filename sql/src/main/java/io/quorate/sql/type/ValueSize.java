@@ -1,5 +1,7 @@
 package io.quorate.sql.type;
 
+import java.util.List;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -20,23 +22,37 @@ public final class ValueSize {
 
     private ValueSize() {}
 
-    /// Refuses to make a value of so many characters or bytes (54000), or one that there is no memory for (53200).
+    /// A value that knows its size.
+    public interface Sized {
+        long heapBytes();
+    }
+
+    /// Refuses to make a value of so many characters or bytes (54000), or one that there is no memory for (53200). A loop
+    /// that calls it while a value grows can be cancelled.
     public static void check(long length) {
         if (length > CHARACTERS_MAX) {
             throw new QuorateException(
                             ErrorCode.PROGRAM_LIMIT_EXCEEDED, "requested length too large")
                     .withDetail("A value has at most " + CHARACTERS_MAX + " characters or bytes.");
         }
-        StatementMemory.need(COPIES * length);
+        count(COPIES * length);
     }
 
     /// Refuses to make a value of so many elements if there is no memory for them.
     public static void checkElements(long count) {
-        StatementMemory.need(count * ELEMENT_BYTES);
+        count(count * ELEMENT_BYTES);
     }
 
-    /// About the bytes of a value, in constant time; 0 for types of a fixed size. Nested values are
-    /// underestimated.
+    /// Counts a value of so many bytes as statement memory, and checks for a cancel if it is large.
+    public static void count(long bytes) {
+        if (bytes >= StatementMemory.LARGE_BYTES) {
+            StatementMemory.need(bytes);
+            Cancellation.step();
+        }
+    }
+
+    /// About the bytes of a value with all its parts; 0 for types of a fixed size. Arrays and documents remember theirs, so
+    /// only a record is walked.
     public static long estimate(@Nullable Object value) {
         if (value instanceof String text) {
             return text.length();
@@ -44,25 +60,35 @@ public final class ValueSize {
         if (value == null || value instanceof Long) {
             return 0;
         }
-        if (value instanceof ByteSlice bytes) {
-            return bytes.length();
+        return switch (value) {
+            case Sized sized -> sized.heapBytes();
+            case ByteSlice bytes -> bytes.length();
+            case BitString bits -> bits.length() / Byte.SIZE;
+            case Json json -> json.heapBytes();
+            case List<?> record -> ofRecord(record);
+            default -> 0;
+        };
+    }
+
+    /// Of the values of a row.
+    public static long ofRow(@Nullable Object[] row) {
+        long bytes = 0;
+        for (Object value : row) {
+            bytes += estimate(value);
         }
-        if (value instanceof SqlArray array && array.size() > 0) {
-            return array.size()
-                            * (ELEMENT_BYTES / 2 + Math.min(estimate(array.get(0)), ELEMENT_BYTES))
-                    + estimate(array.get(0));
+        return bytes;
+    }
+
+    /// Of an array's element or a record's field, with its object and the reference to that.
+    public static long ofElement(@Nullable Object value) {
+        return ELEMENT_BYTES / 2 + estimate(value);
+    }
+
+    private static long ofRecord(List<?> record) {
+        long bytes = 0;
+        for (Object field : record) {
+            bytes += ofElement(field instanceof TypedDatum datum ? datum.value() : field);
         }
-        if (value instanceof BitString bits) {
-            return bits.length() / Byte.SIZE;
-        }
-        if (value instanceof Json.Text text) {
-            return text.value().length();
-        }
-        if (value instanceof Json.Array array) {
-            return (long) array.elements().size() * ELEMENT_BYTES;
-        }
-        return value instanceof Json.Object object
-                ? 2L * object.members().size() * ELEMENT_BYTES
-                : 0;
+        return bytes;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.sql.ddl.online;
 
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -52,7 +53,12 @@ final class EntryRepair {
         Transaction transaction = schemas.beginOptimistic();
         try {
             transaction.setLockTimeout(LOCK_TIMEOUT_MILLIS);
-            writeMissing(transaction, wanted(transaction.getAll(batch)));
+            Map<ByteSlice, ByteSlice> stored = KeyReader.tryRead(transaction, batch);
+            if (stored == null) {
+                batchRows = Math.max(1, batch.size() / 4);
+                return true;
+            }
+            writeMissing(transaction, wanted(stored));
             transaction.commit(Timestamp.MAX);
             batch.forEach(_ -> rowKeys.removeFirst());
             batchRows = Math.min(BATCH_ROWS_MAX, 2 * batchRows);

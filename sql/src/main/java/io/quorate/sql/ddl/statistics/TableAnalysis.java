@@ -97,13 +97,18 @@ final class TableAnalysis {
         SqlType known =
                 type.kind() == TypeKind.ENUM
                         ? SqlType.INT8
-                        : Pushdown.isPortable(type) ? type : SqlType.BYTEA;
+                        : Pushdown.isPortable(type) && !expands(type) ? type : SqlType.BYTEA;
         return switch (source) {
             case ColumnSource.Key key ->
                     new ColumnSource.Key(key.position(), known == SqlType.INT8 ? known : type);
             case ColumnSource.Stored stored ->
                     new ColumnSource.Stored(stored.columnId(), known, stored.missing());
         };
+    }
+
+    /// Whether a decoded value is many times larger than a stored one. Long ones are then never decoded.
+    private static boolean expands(SqlType type) {
+        return type.kind() == TypeKind.JSONB || type.kind() == TypeKind.ARRAY;
     }
 
     static TableStatistics of(Env env, TableDescriptor table, Transaction transaction) {
@@ -179,12 +184,13 @@ final class TableAnalysis {
         List<Object> values = new ArrayList<>();
         long width = 0;
         for (@Nullable Object[] row : sample) {
-            Object value = valueOf(row, position);
+            Object value = row[position];
             if (value != null) {
-                int valueBytes = width(type, value);
+                ByteSlice stored = fragment.columns().get(position).type() == SqlType.BYTEA ? (ByteSlice) value : null;
+                int valueBytes = stored != null ? stored.length() : width(type, value);
                 width += valueBytes;
                 if (valueBytes <= VALUE_BYTES_MAX) {
-                    values.add(value);
+                    values.add(stored != null ? ValueEncoding.decode(type, stored) : value);
                 }
             }
         }
@@ -216,14 +222,6 @@ final class TableAnalysis {
         }
         return new ColumnStatistics(
                 column.id(), nullShare, distinct, average, shares, bounds(others));
-    }
-
-    private @Nullable Object valueOf(@Nullable Object[] row, int position) {
-        SqlType type = columns.get(position).type();
-        boolean isAsBytes = fragment.columns().get(position).type() == SqlType.BYTEA;
-        return row[position] instanceof ByteSlice stored && isAsBytes
-                ? ValueEncoding.decode(type, stored)
-                : row[position];
     }
 
     private int width(SqlType type, Object value) {

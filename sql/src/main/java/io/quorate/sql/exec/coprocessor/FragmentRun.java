@@ -1,5 +1,7 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.sql.type.ValueSize;
+import java.util.function.BooleanSupplier;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
@@ -23,6 +25,9 @@ final class FragmentRun implements RowPrograms.Run {
 
     /// A batch ends with about as many bytes of rows; and where values of any size are given, so does a page.
     private static final long BYTES_MAX = 1L << 20;
+
+    /// A page ends once its groups hold this much.
+    private static final long KEPT_BYTES_MAX = 4L << 20;
 
     private final List<ColumnSource> sources;
 
@@ -61,6 +66,11 @@ final class FragmentRun implements RowPrograms.Run {
         boolean take(int[] rows, int count);
 
         ByteSlice result(long rowsRead);
+
+        /// What it keeps of the values, where that is not known from the rows that it took.
+        default long keptBytes() {
+            return 0;
+        }
     }
 
     FragmentRun(
@@ -69,6 +79,7 @@ final class FragmentRun implements RowPrograms.Run {
         int capacity = batchRows(fragment);
         selected = new int[capacity];
         sources = fragment.columns();
+        
         given =
                 fragment.output() instanceof Fragment.Output.Rows rows && !fragment.isBrief()
                         ? rows.slots().stream().map(sources::get).toList()
@@ -150,12 +161,24 @@ final class FragmentRun implements RowPrograms.Run {
         if (memoRows >= 0) {
             memoRows = memoRows == 0 || batchRows > 0 ? memoRows + 1 : -1;
         }
-        columns.set(batchRows++, key, value);
-        batchBytes += value.length();
+        long bytes = columns.bytesOf(key, value);
+        batchBytes += bytes;
         if (countsBytes) {
-            givenBytes += value.length();
-            longestRow = Math.max(longestRow, value.length());
+            givenBytes += bytes;
+            longestRow = Math.max(longestRow, bytes);
         }
+        if (bytes >= BYTES_MAX) {
+            // Decoded, a document can take thirty times as much.
+            return counted(() -> {
+                columns.set(batchRows++, key, value);
+                for (Column column : columns.columns()) {
+                    StatementMemory.pin(ValueSize.estimate(column.get(batchRows - 1)));
+                }
+                
+                return computeBatch();
+            }) && hasRoom();
+        }
+        columns.set(batchRows++, key, value);
         if (batchRows < selected.length && batchBytes < BYTES_MAX) {
             return true;
         }
@@ -164,7 +187,7 @@ final class FragmentRun implements RowPrograms.Run {
 
     /// Whether the result is surely short enough to go on.
     private boolean hasRoom() {
-        return givenBytes < BYTES_MAX || rowsMax > 0 && rowsMax * longestRow < BYTES_MAX;
+        return sink.keptBytes() < KEPT_BYTES_MAX && (givenBytes < BYTES_MAX || rowsMax > 0 && rowsMax * longestRow < BYTES_MAX);
     }
 
     /// Rows that were taken and wait for a full batch.
@@ -174,12 +197,16 @@ final class FragmentRun implements RowPrograms.Run {
         }
     }
 
-    /// Large computed values end the page early, since groups may keep them.
     private boolean finishBatch() {
+        return counted(this::computeBatch);
+    }
+
+    /// Large computed values end the page early, since groups may keep them.
+    private boolean counted(BooleanSupplier batch) {
         try (MemoryAccount account = new MemoryAccount(memory)) {
             StatementMemory values = new StatementMemory(account);
             return values.call(() -> {
-                boolean wantsMore = computeBatch();
+                boolean wantsMore = batch.getAsBoolean();
                 givenBytes += values.peakBytes();
                 return wantsMore;
             });

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.sql.vector.Column;
@@ -15,6 +16,7 @@ final class GroupKeys {
     private final Column[] keys;
 
     private int size;
+    private long valueBytes;
 
     /// Groups by their hashes, open addressing; 1 more than the group, 0 for none.
     private int[] slots = new int[FIRST_SLOTS];
@@ -27,6 +29,11 @@ final class GroupKeys {
 
     int size() {
         return size;
+    }
+
+    /// Of the keys that are no numbers.
+    long valueBytes() {
+        return valueBytes;
     }
 
     Column[] keys() {
@@ -58,6 +65,7 @@ final class GroupKeys {
         for (int i = 0; i < keys.length; i++) {
             keys[i].reserve(size);
             keys[i].copy(group, values[i], row);
+            valueBytes += keys[i].isNumber() ? 0 : ValueSize.estimate(keys[i].get(group));
         }
         if (2 * size > slots.length) {
             slots = new int[2 * slots.length];

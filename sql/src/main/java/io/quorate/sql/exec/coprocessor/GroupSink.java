@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
@@ -24,6 +25,9 @@ final class GroupSink implements FragmentRun.Sink {
     private final List<Aggregation> aggregations = new ArrayList<>();
     private int[] groupOf = new int[0];
 
+    /// Of the values that `min` and `max` keep.
+    private long stateBytes;
+
     GroupSink(Fragment.Output.Groups output, Functions functions, Kernels kernels) {
         keys = output.keys().stream().map(kernels::of).toList();
         groups = new GroupKeys(output.keys().stream().map(Expr::type).toList());
@@ -39,6 +43,11 @@ final class GroupSink implements FragmentRun.Sink {
             aggregation.take(rows, count);
         }
         return true;
+    }
+
+    @Override
+    public long keptBytes() {
+        return groups.valueBytes() + stateBytes;
     }
 
     private void findGroups(int[] rows, int count) {
@@ -98,7 +107,13 @@ final class GroupSink implements FragmentRun.Sink {
                 addNumbers(values, rows, count);
             } else {
                 for (int i = 0; i < count; i++) {
-                    states.get(groupOf[rows[i]]).add(new Object[] {values.get(rows[i])});
+                    PortableAccumulator state = states.get(groupOf[rows[i]]);
+                    Object before = state.keptValue();
+                    state.add(new Object[] {values.get(rows[i])});
+                    Object after = state.keptValue();
+                    if (before != after) {
+                        stateBytes += ValueSize.estimate(after) - ValueSize.estimate(before);
+                    }
                 }
             }
         }

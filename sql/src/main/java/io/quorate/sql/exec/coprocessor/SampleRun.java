@@ -27,6 +27,7 @@ public final class SampleRun implements RowPrograms.Run {
     private static final long BYTES_MAX = 2L << 20;
 
     private final RowColumns columns;
+    
     private final List<ColumnSketch> sketches = new ArrayList<>();
     private final long[] lots = new long[BATCH_ROWS];
     private final int[] bytes = new int[BATCH_ROWS];
@@ -52,8 +53,8 @@ public final class SampleRun implements RowPrograms.Run {
 
     public SampleRun(Fragment fragment) {
         columns = new RowColumns(fragment.keyTypes(), fragment.columns(), BATCH_ROWS);
-        kept =
-                fragment.givenTypes().stream()
+        
+        kept = fragment.givenTypes().stream()
                         .map(type -> new Column(type, BATCH_ROWS))
                         .toArray(Column[]::new);
         for (Column column : columns.columns()) {
@@ -77,8 +78,8 @@ public final class SampleRun implements RowPrograms.Run {
         }
         columns.set(batchRows, key, value);
         lots[batchRows] = chance.nextLong();
-        bytes[batchRows] = value.length();
-        batchBytes += value.length();
+        bytes[batchRows] = columns.bytesOf(key, value);
+        batchBytes += bytes[batchRows];
         batchRows++;
         rowsRead++;
         if (batchRows == BATCH_ROWS || batchBytes >= BYTES_MAX) {

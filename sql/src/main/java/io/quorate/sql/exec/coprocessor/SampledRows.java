@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.coprocessor;
 
+import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.type.SqlType;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What [SampleRun]s made of the pages of a table, put together.
 public final class SampledRows {
+    /// Of wide rows the sample has fewer.
+    private static final long BYTES_MAX = 32L << 20;
+
     private final int rowsMax;
     private final List<SqlType> types;
     private final HllUnion[] unions;
@@ -25,7 +29,9 @@ public final class SampledRows {
 
     private long rowsRead;
 
-    private record Sampled(long lot, @Nullable Object[] values) {}
+    private long sampleBytes;
+
+    private record Sampled(long lot, @Nullable Object[] values, long bytes) {}
 
     /// @param rowsMax of the sample
     public SampledRows(Fragment fragment, int rowsMax) {
@@ -49,7 +55,7 @@ public final class SampledRows {
             add(result.columns(), row);
         }
         while (!sample.isEmpty() && sample.peek().lot() >= lotEnd) {
-            sample.remove();
+            sampleBytes -= sample.remove().bytes();
         }
         for (HllUnion union : unions) {
             ByteSlice sketch = result.states().getBytes();
@@ -69,9 +75,13 @@ public final class SampledRows {
         for (int i = 0; i < values.length; i++) {
             values[i] = columns[i + 1].get(row);
         }
-        sample.add(new Sampled(lot, values));
-        if (sample.size() > rowsMax) {
-            lotEnd = sample.remove().lot();
+        long bytes = ValueSize.ofRow(values);
+        sample.add(new Sampled(lot, values, bytes));
+        sampleBytes += bytes;
+        while (sample.size() > rowsMax || sampleBytes > BYTES_MAX && sample.size() > 1) {
+            Sampled dropped = sample.remove();
+            lotEnd = Math.min(lotEnd, dropped.lot());
+            sampleBytes -= dropped.bytes();
         }
     }
 

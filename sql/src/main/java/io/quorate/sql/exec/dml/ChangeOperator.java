@@ -13,6 +13,9 @@ public abstract class ChangeOperator implements Operator {
     /// How many keys are locked with one call.
     static final int LOCK_BATCH_KEYS = 512;
 
+    /// Of the rows that wait for that call.
+    static final long LOCK_BATCH_BYTES = 4 << 20;
+
     private final Frame frame;
     private final @Nullable List<Scalar> returning;
     private @Nullable HeldRows returned;

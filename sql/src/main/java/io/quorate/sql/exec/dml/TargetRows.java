@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -100,16 +101,19 @@ final class TargetRows implements AutoCloseable {
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         Set<ByteSlice> seen = new HashSet<>();
         List<@Nullable Object[]> batch = new ArrayList<>();
+        long batchBytes = 0;
         for (@Nullable Object[] row : found) {
             ByteSlice key = targets.keyOf(row);
             if (!frame.run().isWritten(key) && seen.add(key)) {
                 // Never refused: the transaction keeps the same keys, and has a limit for them.
                 targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);
                 batch.add(row);
+                batchBytes += ValueSize.ofRow(row);
             }
-            if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS) {
+            if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS || batchBytes >= ChangeOperator.LOCK_BATCH_BYTES) {
                 targets.lock(batch, mode, frame);
                 batch.clear();
+                batchBytes = 0;
             }
         }
         targets.lock(batch, mode, frame);

@@ -1,5 +1,11 @@
 package io.quorate.sql.exec.dml;
 
+import io.quorate.region.api.RegionReply.KeyValue;
+import java.util.function.BiConsumer;
+import java.util.TreeMap;
+import java.util.SortedMap;
+import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -53,12 +59,14 @@ public final class UpsertOperator extends ChangeOperator {
     /// CHECK OPTION applies only to rows that are written; a partition's bound to every proposed row.
     private final boolean checksViewLate;
 
-    // Looked up by key only. What stands under the arbiter keys, this statement's writes included;
-    // null where nothing does.
+    // Looked up by key only. The key of the row under each arbiter key, this statement's writes included;
+    // null where there is none.
     private final Map<ByteSlice, @Nullable ByteSlice> known = new HashMap<>();
 
-    /// The rows behind secondary entries.
+    /// Values of the rows that the current batch has locked, as many as fit. The others are read again.
     private final Map<ByteSlice, ByteSlice> knownRows = new HashMap<>();
+
+    private long knownRowBytes;
 
     /// The keys of the rows that this statement wrote.
     private final Set<ByteSlice> written = new HashSet<>();
@@ -83,6 +91,7 @@ public final class UpsertOperator extends ChangeOperator {
         RowWriter writer = new RowWriter(node.table(), frame());
         HeldRows held = frame().run().hold(input);
         List<Proposal> batch = new ArrayList<>();
+        long batchBytes = 0;
         for (@Nullable Object[] given : held) {
             Cancellation.step();
             @Nullable Object[] row = writer.own(given);
@@ -92,9 +101,11 @@ public final class UpsertOperator extends ChangeOperator {
                 writer.check(row);
             }
             batch.add(proposal(writer, row));
-            if (batch.size() == LOCK_BATCH_KEYS) {
-                carryOut(batch, writer);
-                batch.clear();
+            batchBytes += ValueSize.ofRow(row);
+            if (batch.size() == LOCK_BATCH_KEYS || batchBytes >= LOCK_BATCH_BYTES) {
+ carryOut(batch, writer);
+ batch.clear();
+ batchBytes = 0;
             }
         }
         carryOut(batch, writer);
@@ -140,28 +151,52 @@ public final class UpsertOperator extends ChangeOperator {
 
     /// Finds out what stands under the keys of a batch.
     private void learn(List<Proposal> batch) {
-        Set<ByteSlice> open = new TreeSet<>();
+        knownRows.clear();
+        knownRowBytes = 0;
+        SortedMap<ByteSlice, IndexDescriptor> open = new TreeMap<>();
         for (Proposal proposal : batch) {
-            for (ByteSlice key : proposal.arbiterKeys()) {
+            for (int i = 0; i < proposal.arbiterKeys().size(); i++) {
+                ByteSlice key = proposal.arbiterKeys().get(i);
                 if (key != null && !known.containsKey(key)) {
-                    open.add(key);
+                    open.put(key, conflict.arbiters().get(i));
                 }
             }
         }
-        for (ByteSlice key : List.copyOf(open)) {
+        for (ByteSlice key : List.copyOf(open.keySet())) {
             if (frame().run().isWritten(key)) {
-                known.put(key, frame().run().writtenValue(key));
-                open.remove(key);
+                found(open, key, frame().run().writtenValue(key));
             }
         }
-        if (!conflict.updates() && !open.isEmpty()) {
-            Map<ByteSlice, ByteSlice> there = transaction.getAll(new ArrayList<>(open));
-            known.putAll(there);
-            open.removeAll(there.keySet());
+        if (!conflict.updates()) {
+            KeyReader there = new KeyReader(transaction);
+            there.start(List.copyOf(open.keySet()));
+            for (KeyValue each = there.next(); each != null; each = there.next()) {
+                found(open, each.key(), each.value());
+            }
         }
-        lock(new ArrayList<>(open)).forEach(known::put);
+        lock(List.copyOf(open.keySet()), (key, value) -> found(open, key, value));
         if (conflict.updates()) {
             learnRows(batch);
+        }
+    }
+
+    /// Notes the value of an arbiter key, and takes the key out of `open`.
+    private void found(Map<ByteSlice, IndexDescriptor> open, ByteSlice key, @Nullable ByteSlice value) {
+        IndexDescriptor index = Check.present(open.remove(key), "the key was looked for");
+        if (value == null) {
+            known.put(key, null);
+        } else if (index.primary()) {
+            known.put(key, key);
+            keepRow(key, value);
+        } else {
+            known.put(key, rows.rowKeyOf(index, key, value));
+        }
+    }
+
+    private void keepRow(ByteSlice key, ByteSlice value) {
+        if (knownRowBytes < LOCK_BATCH_BYTES) {
+            knownRows.put(key, value);
+            knownRowBytes += value.length();
         }
     }
 
@@ -175,23 +210,18 @@ public final class UpsertOperator extends ChangeOperator {
             }
         }
         rowKeys.removeAll(knownRows.keySet());
-        rowKeys.removeAll(written);
+        rowKeys.removeIf(written::contains);
         rowKeys.removeIf(frame().run()::isWritten);
-        lock(new ArrayList<>(rowKeys))
-                .forEach((key, value) ->
-                        knownRows.put(
-                                key, Check.present(value, "an index entry stands for a row")));
+        lock(List.copyOf(rowKeys), (key, value) -> keepRow(key, Check.present(value, "an index entry stands for a row")));
     }
 
-    private Map<ByteSlice, @Nullable ByteSlice> lock(List<ByteSlice> keys) {
-        Map<ByteSlice, @Nullable ByteSlice> values = new HashMap<>();
+    private void lock(List<ByteSlice> keys, BiConsumer<ByteSlice, @Nullable ByteSlice> values) {
         if (!keys.isEmpty()) {
             List<LockedRow> locked = transaction.lock(keys, RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
             for (int i = 0; i < keys.size(); i++) {
-                values.put(keys.get(i), locked.get(i).value());
+                values.accept(keys.get(i), locked.get(i).value());
             }
         }
-        return values;
     }
 
     /// The first arbiter that has the row already; -1 if none has.
@@ -206,10 +236,8 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     private ByteSlice rowKey(Proposal proposal, int obstacle) {
-        IndexDescriptor index = conflict.arbiters().get(obstacle);
         ByteSlice key = Check.present(proposal.arbiterKeys().get(obstacle), "an obstacle is a key");
-        ByteSlice value = Check.present(known.get(key), "an obstacle has a value");
-        return index.primary() ? key : rows.rowKeyOf(index, key, value);
+        return Check.present(known.get(key), "an obstacle has a row");
     }
 
     private void insert(Proposal proposal, RowWriter writer) {
@@ -268,7 +296,7 @@ public final class UpsertOperator extends ChangeOperator {
     private ByteSlice valueOf(ByteSlice rowKey) {
         ByteSlice value = knownRows.get(rowKey);
         return Check.present(
-                value == null ? known.get(rowKey) : value, "a row to update was read under lock");
+                value == null ? transaction.get(rowKey) : value, "a row to update is locked");
     }
 
     /// Notes what this statement wrote, for the rows that follow.
@@ -276,7 +304,7 @@ public final class UpsertOperator extends ChangeOperator {
         written.add(key);
         for (IndexDescriptor index : conflict.arbiters()) {
             if (index.primary()) {
-                known.put(key, rows.rowValue(row));
+                known.put(key, key);
                 continue;
             }
             if (!rows.isIn(index, row)) {
@@ -284,7 +312,7 @@ public final class UpsertOperator extends ChangeOperator {
             }
             IndexEntry entry = rows.entry(index, row, key);
             if (entry.mustBeUnique()) {
-                known.put(entry.key(), entry.value());
+                known.put(entry.key(), key);
             }
         }
     }

@@ -95,13 +95,13 @@ final class Composites {
     static Evaluator row(Expr.Row expr, Evaluator[] children) {
         List<SqlType> types = expr.children().stream().map(Expr::type).toList();
         return (frame, row) -> {
+            @Nullable Object[] values = Evaluator.all(children, frame, row);
             List<TypedDatum> fields = new ArrayList<>(children.length);
             boolean absent = expr.optional();
             for (int i = 0; i < children.length; i++) {
                 String name = expr.names().isEmpty() ? null : expr.names().get(i);
-                Object value = children[i].evaluate(frame, row);
-                absent &= value == null;
-                fields.add(new TypedDatum(name, types.get(i), value));
+                absent &= values[i] == null;
+                fields.add(new TypedDatum(name, types.get(i), values[i]));
             }
             return absent ? null : fields;
         };

@@ -1,5 +1,7 @@
 package io.quorate.sql.exec.join;
 
+import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -39,8 +41,11 @@ public final class LookupJoinOperator implements Operator {
 
     private static final int RANGE_ROWS = 64;
 
-    /// About what rows of a batch should hold: after a larger one, the next has fewer ranges.
-    private static final long BATCH_BYTES_MAX = 4 << 20;
+    /// Of the left rows of a batch, and of the keys that they lead to.
+    private static final long BATCH_BYTES_MAX = 1 << 20;
+
+    /// A batch keeps shorter rows decoded.
+    private static final int DECODED_BYTES_MAX = 1 << 10;
 
     private final PlanNode.LookupJoin node;
     private final Operator left;
@@ -60,7 +65,10 @@ public final class LookupJoinOperator implements Operator {
     private int wantedRows;
 
     /// @param matches null where they come from the reader
-    private record Lookup(@Nullable Object[] row, @Nullable Iterator<@Nullable Object[]> matches) {}
+    private record Lookup(@Nullable Object[] row, @Nullable Iterator<Match> matches) {}
+
+    /// @param decoded null for a long row, which is decoded when it is used
+    private record Match(KeyValue stored, @Nullable Object @Nullable [] decoded) {}
 
     public LookupJoinOperator(PlanNode.LookupJoin node, Frame frame) {
         this.node = node;
@@ -150,19 +158,23 @@ public final class LookupJoinOperator implements Operator {
     }
 
     private @Nullable Object @Nullable [] nextMatch(Lookup lookup) {
-        Iterator<@Nullable Object[]> matches = lookup.matches();
-        if (matches != null) {
-            return matches.hasNext() ? matches.next() : null;
+        Iterator<Match> matches = lookup.matches();
+        if (matches == null) {
+            KeyValue found = reader.next();
+            return found == null ? null : decode(found);
         }
-        KeyValue found = reader.next();
-        return found == null ? null : decode(found);
+        if (!matches.hasNext()) {
+            return null;
+        }
+        Match match = matches.next();
+        return match.decoded() != null ? match.decoded() : decode(match.stored());
     }
 
     private void fill() {
         List<@Nullable Object[]> batch = new ArrayList<>();
         int rowsMax = node.access().isPoint() ? points : batchesRanges ? ranges : 1;
         points = Math.min(BATCH_ROWS, 2 * points);
-        while (batch.size() < rowsMax) {
+        for (long bytes = 0; batch.size() < rowsMax && bytes < BATCH_BYTES_MAX; ) {
             @Nullable Object[] row = left.next();
             if (row == null) {
                 leftDone = true;
@@ -170,15 +182,21 @@ public final class LookupJoinOperator implements Operator {
             }
             Cancellation.step();
             batch.add(row);
+            bytes += ValueSize.ofRow(row);
         }
         if (node.access().isPoint()) {
             joinByPoints(batch);
         } else if (batch.size() > 1) {
             joinByRanges(batch);
         } else {
-            batch.forEach(row -> pending.add(new Lookup(row, null)));
+            stream(batch);
             ranges = Math.max(ranges, 2);
         }
+    }
+
+    /// Leaves the rows to the reader, one at a time.
+    private void stream(List<@Nullable Object[]> batch) {
+        batch.forEach(row -> pending.add(new Lookup(row, null)));
     }
 
     private void joinByRanges(List<@Nullable Object[]> batch) {
@@ -193,12 +211,13 @@ public final class LookupJoinOperator implements Operator {
         }
         List<@Nullable List<KeyValue>> found =
                 transaction.scanEach(List.copyOf(wanted.values()), RANGE_ROWS);
-        Map<ByteSlice, List<@Nullable Object[]>> rows = rows(List.copyOf(wanted.keySet()), found);
+        Map<ByteSlice, List<Match>> rows = rows(List.copyOf(wanted.keySet()), found);
+        ranges = rows.isEmpty() ? Math.max(1, ranges / 4) : Math.min(RANGES_MAX, 2 * ranges);
         for (int i = 0; i < batch.size(); i++) {
-            List<@Nullable Object[]> matches = new ArrayList<>();
-            boolean areFew = true;
+            List<Match> matches = new ArrayList<>();
+ boolean areFew = true;
             for (KeyRange range : rangesOf.get(i)) {
-                List<@Nullable Object[]> some = rows.get(range.start());
+                List<Match> some = rows.get(range.start());
                 areFew &= some != null;
                 matches.addAll(some == null ? List.of() : some);
             }
@@ -206,89 +225,94 @@ public final class LookupJoinOperator implements Operator {
         }
     }
 
-    /// The rows of the table by the beginnings of the ranges that led to them; nothing for a range of many.
-    private Map<ByteSlice, List<@Nullable Object[]>> rows(
-            List<ByteSlice> starts, List<@Nullable List<KeyValue>> found) {
-        boolean areRows = node.access().index().primary() || indexOnly;
-        Map<ByteSlice, ByteSlice> values =
-                areRows ? Map.of() : frame.context().transaction().getAll(rowKeys(found));
-        Map<ByteSlice, List<@Nullable Object[]>> rows = new HashMap<>();
-        long bytes = 0;
-        for (int i = 0; i < starts.size(); i++) {
+    /// The rows of the table by the beginnings of the ranges that led to them; nothing for a range of many or wide rows.
+    private Map<ByteSlice, List<Match>> rows(List<ByteSlice> starts, List<@Nullable List<KeyValue>> found) {
+        List<KeyValue> all = new ArrayList<>();
+        found.forEach(some -> all.addAll(some == null ? List.of() : some));
+        Map<ByteSlice, Match> matches = matchesOf(all);
+        Map<ByteSlice, List<Match>> rows = new HashMap<>();
+        for (int i = 0; matches != null && i < starts.size(); i++) {
             List<KeyValue> entries = found.get(i);
-            if (entries == null) {
-                continue;
+            if (entries != null) {
+                rows.put(starts.get(i), pick(matches, entries.stream().map(KeyValue::key).toList()));
             }
-            List<@Nullable Object[]> decoded = new ArrayList<>(entries.size());
-            for (KeyValue entry : entries) {
-                KeyValue row = areRows ? entry : rowBehind(entry, values);
-                if (row != null) {
-                    decoded.add(decode(row));
-                    bytes += row.value().length();
-                }
-            }
-            rows.put(starts.get(i), decoded);
         }
-        ranges =
-                bytes > BATCH_BYTES_MAX
-                        ? Math.max(1, ranges / 4)
-                        : Math.min(RANGES_MAX, 2 * ranges);
         return rows;
     }
 
-    private List<ByteSlice> rowKeys(List<@Nullable List<KeyValue>> found) {
-        List<KeyValue> entries = new ArrayList<>();
-        found.forEach(some -> entries.addAll(some == null ? List.of() : some));
-        return IndexReader.rowKeys(table, node.access().index(), entries);
-    }
-
-    private @Nullable KeyValue rowBehind(KeyValue entry, Map<ByteSlice, ByteSlice> values) {
-        ByteSlice key = table.rowKeyOf(node.access().index(), entry.key(), entry.value());
-        ByteSlice value = values.get(key);
-        return value == null ? null : new KeyValue(key, value);
-    }
-
     private void joinByPoints(List<@Nullable Object[]> batch) {
-        Transaction transaction = frame.context().transaction();
         List<List<ByteSlice>> keysOf = new ArrayList<>(batch.size());
         Set<ByteSlice> wanted = new LinkedHashSet<>();
-        for (@Nullable Object[] row : batch) {
-            List<ByteSlice> keys = KeyRanges.points(table, node.access(), frame, row);
-            keysOf.add(keys);
-            wanted.addAll(keys);
+        for (long bytes = 0; keysOf.size() < batch.size() && bytes < BATCH_BYTES_MAX; ) {
+            List<ByteSlice> keys = KeyRanges.points(table, node.access(), frame, batch.get(keysOf.size()));
+            keysOf.add(node.access().reverse() ? keys.reversed() : keys);
+            for (ByteSlice key : keys) {
+                wanted.add(key);
+                bytes += key.length();
+            }
         }
-        Map<ByteSlice, @Nullable Object[]> rows = new HashMap<>();
-        List<KeyValue> found = IndexReader.fetch(transaction, List.copyOf(wanted));
+        Map<ByteSlice, Match> matches = lookUp(List.copyOf(wanted));
+        int joined = matches == null ? 0 : keysOf.size();
+        for (int i = 0; matches != null && i < joined; i++) {
+            pending.add(new Lookup(batch.get(i), pick(matches, keysOf.get(i)).iterator()));
+        }
+        if (joined < batch.size()) {
+            stream(batch.subList(joined, batch.size()));
+            points = Math.max(1, batch.size() / 4);
+        }
+    }
+
+    /// As [#matchesOf], for entries that are not read yet.
+    private @Nullable Map<ByteSlice, Match> lookUp(List<ByteSlice> keys) {
+        Map<ByteSlice, ByteSlice> values = KeyReader.tryRead(frame.context().transaction(), keys);
+        if (values == null) {
+            return null;
+        }
+        List<KeyValue> entries = new ArrayList<>(values.size());
+        for (ByteSlice key : keys) {
+            ByteSlice value = values.get(key);
+            if (value != null) {
+                entries.add(new KeyValue(key, value));
+            }
+        }
+        return matchesOf(entries);
+    }
+
+    /// The rows behind entries of the index, by the entries' keys. Null if they are too large for one batch.
+    private @Nullable Map<ByteSlice, Match> matchesOf(List<KeyValue> entries) {
+        Map<ByteSlice, Match> matches = HashMap.newHashMap(entries.size());
         if (node.access().index().primary() || indexOnly) {
-            found.forEach(each -> rows.put(each.key(), decode(each)));
-        } else {
-            Map<ByteSlice, ByteSlice> entryOfRow = new HashMap<>();
-            for (KeyValue entry : found) {
-                entryOfRow.put(
-                        table.rowKeyOf(node.access().index(), entry.key(), entry.value()),
-                        entry.key());
-            }
-            List<ByteSlice> rowKeys = IndexReader.rowKeys(table, node.access().index(), found);
-            for (KeyValue each : IndexReader.fetch(transaction, rowKeys)) {
-                ByteSlice entryKey = entryOfRow.get(each.key());
-                if (entryKey != null) {
-                    rows.put(entryKey, decode(each));
-                }
+            entries.forEach(entry -> matches.put(entry.key(), match(entry)));
+            return matches;
+        }
+        List<ByteSlice> rowKeys = new ArrayList<>(entries.size());
+        entries.forEach(entry -> rowKeys.add(table.rowKeyOf(node.access().index(), entry.key(), entry.value())));
+        Map<ByteSlice, ByteSlice> values = KeyReader.tryRead(frame.context().transaction(), rowKeys);
+        if (values == null) {
+            return null;
+        }
+        for (int i = 0; i < entries.size(); i++) {
+            ByteSlice value = values.get(rowKeys.get(i));
+            if (value != null) {
+                matches.put(entries.get(i).key(), match(new KeyValue(rowKeys.get(i), value)));
             }
         }
-        for (int i = 0; i < batch.size(); i++) {
-            List<@Nullable Object[]> matches = new ArrayList<>();
-            for (ByteSlice key : keysOf.get(i)) {
-                @Nullable Object[] match = rows.get(key);
-                if (match != null) {
-                    matches.add(match);
-                }
+        return matches;
+    }
+
+    private static List<Match> pick(Map<ByteSlice, Match> matches, List<ByteSlice> keys) {
+        List<Match> picked = new ArrayList<>(keys.size());
+        for (ByteSlice key : keys) {
+            Match match = matches.get(key);
+            if (match != null) {
+                picked.add(match);
             }
-            pending.add(
-                    new Lookup(
-                            batch.get(i),
-                            (node.access().reverse() ? matches.reversed() : matches).iterator()));
         }
+        return picked;
+    }
+
+    private Match match(KeyValue stored) {
+        return new Match(stored, stored.value().length() <= DECODED_BYTES_MAX ? decode(stored) : null);
     }
 
     private @Nullable Object[] decode(KeyValue found) {

@@ -115,6 +115,11 @@ final class PendingWrites implements Transaction {
     }
 
     @Override
+    public @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> wanted, long bytesMax) {
+        return transaction.tryGetAll(wanted, bytesMax);
+    }
+
+    @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         return transaction.scan(range, reverse, expectedRows);
     }

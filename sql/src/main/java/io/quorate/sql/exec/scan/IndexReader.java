@@ -22,8 +22,8 @@ public final class IndexReader {
     private static final int FIRST_BATCH_POINTS = 512;
     private static final int BATCH_ROWS_MAX = 2_048;
 
-    /// About what a batch should hold: after a larger one, the next has fewer rows.
-    private static final long BATCH_BYTES_MAX = 4 << 20;
+    /// Of the keys of a batch. [KeyReader] bounds the values.
+    private static final long BATCH_BYTES_MAX = 1 << 20;
 
     private final TableRows rows;
     private final IndexAccess access;
@@ -33,7 +33,7 @@ public final class IndexReader {
 
     private final Frame frame;
     private final Transaction transaction;
-    private Iterator<KeyValue> batch = List.<KeyValue>of().iterator();
+    private final KeyReader batch;
     private Iterator<ByteSlice> points = List.<ByteSlice>of().iterator();
     private @Nullable IndexUnion union;
     private @Nullable RowCursor cursor;
@@ -48,6 +48,7 @@ public final class IndexReader {
         this.entriesOnly = entriesOnly;
         this.frame = frame;
         this.transaction = frame.context().transaction();
+        this.batch = new KeyReader(transaction);
     }
 
     /// Begins to read for an outer row.
@@ -79,13 +80,11 @@ public final class IndexReader {
         if (cursor != null && !needsRows()) {
             return cursor.next();
         }
-        while (!batch.hasNext()) {
-            if (!fill()) {
-                return null;
-            }
+        KeyValue found = batch.next();
+        while (found == null && fill()) {
+            found = batch.next();
         }
-        Cancellation.step();
-        return batch.next();
+        return found;
     }
 
     private boolean needsRows() {
@@ -95,18 +94,27 @@ public final class IndexReader {
     private boolean fill() {
         int count = wantedRows > 0 ? Math.min(wantedRows, batchRows) : batchRows;
         List<ByteSlice> keys = new ArrayList<>();
-        for (ByteSlice key = nextKey(); key != null; key = keys.size() < count ? nextKey() : null) {
+        for (long bytes = 0; keys.size() < count && bytes < BATCH_BYTES_MAX; ) {
+            ByteSlice key = nextKey();
+            if (key == null) {
+                break;
+            }
             keys.add(key);
+            bytes += key.length();
         }
         if (keys.isEmpty()) {
             return false;
         }
         wantedRows = Math.max(0, wantedRows - count);
-        List<KeyValue> found = fetch(transaction, keys);
-        take(
-                access.isPoint() && needsRows()
-                        ? fetch(transaction, rowKeys(rows, access.index(), found))
-                        : found);
+        batchRows = Math.min(2 * batchRows, BATCH_ROWS_MAX);
+        batch.start(keys);
+        if (access.isPoint() && needsRows()) {
+            List<ByteSlice> rowKeys = new ArrayList<>(keys.size());
+            for (KeyValue entry = batch.next(); entry != null; entry = batch.next()) {
+                rowKeys.add(rows.rowKeyOf(access.index(), entry.key(), entry.value()));
+            }
+            batch.start(rowKeys);
+        }
         return true;
     }
 
@@ -121,56 +129,13 @@ public final class IndexReader {
         return entry == null ? null : rows.rowKeyOf(access.index(), entry.key(), entry.value());
     }
 
-    /// These rows are next. How many there are to be in the next batch follows from how long they are.
-    private void take(List<KeyValue> found) {
-        long bytes = 0;
-        for (KeyValue row : found) {
-            bytes += row.value().length();
-        }
-        batchRows =
-                bytes > BATCH_BYTES_MAX
-                        ? (int) Math.max(1, found.size() * BATCH_BYTES_MAX / bytes)
-                        : Math.min(2 * batchRows, BATCH_ROWS_MAX);
-        batch = found.iterator();
-    }
-
-    /// The keys of the rows behind entries.
-    public static List<ByteSlice> rowKeys(
-            TableRows rows, IndexDescriptor index, List<KeyValue> entries) {
-        List<ByteSlice> keys = new ArrayList<>(entries.size());
-        for (KeyValue entry : entries) {
-            keys.add(rows.rowKeyOf(index, entry.key(), entry.value()));
-        }
-        return keys;
-    }
-
-    /// Those of the keys that have values, in the order given.
-    public static List<KeyValue> fetch(Transaction transaction, List<ByteSlice> keys) {
-        List<KeyValue> found = new ArrayList<>(keys.size());
-        if (keys.size() == 1) {
-            ByteSlice value = transaction.get(keys.getFirst());
-            if (value != null) {
-                found.add(new KeyValue(keys.getFirst(), value));
-            }
-        } else if (!keys.isEmpty()) {
-            Map<ByteSlice, ByteSlice> values = transaction.getAll(keys);
-            for (ByteSlice key : keys) {
-                ByteSlice value = values.get(key);
-                if (value != null) {
-                    found.add(new KeyValue(key, value));
-                }
-            }
-        }
-        return found;
-    }
-
     public void close() {
         RowCursor open = cursor;
         cursor = null;
         if (open != null) {
             open.close();
         }
-        batch = List.<KeyValue>of().iterator();
+        batch.start(List.of());
         points = List.<ByteSlice>of().iterator();
         if (union != null) {
             union.close();

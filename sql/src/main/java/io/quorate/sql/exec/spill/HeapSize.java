@@ -27,12 +27,6 @@ public final class HeapSize {
     public static final int REFERENCE = 4;
     private static final int BOX = 16;
     private static final int SMALL_OBJECT = 24;
-    private static final int DECIMAL = 40;
-    private static final int BIG_INTEGER = 40;
-
-    /// Digits beyond which a decimal keeps them in an integer of any size.
-    private static final int COMPACT_DIGITS = 18;
-
     private static final int SAMPLED_CHARACTERS = 256;
 
     private HeapSize() {}
@@ -59,7 +53,7 @@ public final class HeapSize {
             case Boolean _ -> 0;
             case Double _ -> BOX + 8;
             case Float _ -> BOX;
-            case Numeric number -> of(number);
+            case Numeric number -> number.heapBytes();
             case ByteSlice bytes -> SMALL_OBJECT + aligned(ARRAY + (long) bytes.length());
             case UUID _ -> BOX + 16;
             case Interval _ -> BOX + 16;
@@ -67,7 +61,7 @@ public final class HeapSize {
             case ZonedTime _ -> BOX + 16;
             case SqlArray array -> of(array);
             case TypedDatum field -> SMALL_OBJECT + of(field.value());
-            case Json json -> ofJson(json);
+            case Json json -> json.heapBytes();
             case Inet _ -> BOX + 24;
             case Multirange multirange -> SMALL_OBJECT + ofList(multirange.ranges());
             case Range range ->
@@ -91,21 +85,6 @@ public final class HeapSize {
         return aligned(ARRAY + (long) length);
     }
 
-    private static long of(Numeric number) {
-        if (!number.isFinite()) {
-            return 0;
-        }
-        return SMALL_OBJECT + of(number.toBigDecimal());
-    }
-
-    private static long of(BigDecimal decimal) {
-        int digits = decimal.precision();
-        // Ten digits need a little more than four bytes.
-        return digits <= COMPACT_DIGITS
-                ? DECIMAL
-                : DECIMAL + BIG_INTEGER + aligned(ARRAY + digits * 5L / 12 + 4);
-    }
-
     private static long of(SqlArray array) {
         long bytes = SMALL_OBJECT + 2 * SMALL_OBJECT + ofArray(array.size());
         for (int i = 0; i < array.size(); i++) {
@@ -120,22 +99,6 @@ public final class HeapSize {
             bytes += of(each);
         }
         return bytes;
-    }
-
-    private static long ofJson(Json json) {
-        return switch (json) {
-            case Json.Null _, Json.Bool _ -> 0;
-            case Json.Number number -> BOX + of(number.value());
-            case Json.Text text -> BOX + of(text.value());
-            case Json.Array array -> BOX + ofList(array.elements());
-            case Json.Object object -> {
-                long bytes = BOX + 64;
-                for (Map.Entry<String, Json> member : object.members().entrySet()) {
-                    bytes += MAP_ENTRY + of(member.getKey()) + ofJson(member.getValue());
-                }
-                yield bytes;
-            }
-        };
     }
 
     private static long aligned(long bytes) {

@@ -25,6 +25,7 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
     private @Nullable RowFile file;
     private boolean isFinished;
     private long rowBytes;
+    private int countedBlocks;
 
     /// The last ones used, the latest at the end.
     private final Map<Integer, List<@Nullable Object[]>> blocks = new LinkedHashMap<>();
@@ -87,10 +88,18 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
         int number = source.blockOf(index);
         List<@Nullable Object[]> block = blocks.remove(number);
         if (block == null) {
+            if (source.isWide(number)) {
+                // Of the wide blocks, only the one that was used last stays beside it.
+                List<Integer> wide = blocks.keySet().stream().filter(source::isWide).toList();
+                if (wide.size() > 1) {
+                    blocks.remove(wide.getFirst());
+                }
+            }
             if (blocks.size() == BLOCKS_KEPT) {
                 blocks.remove(blocks.keySet().iterator().next());
-            } else {
+            } else if (blocks.size() == countedBlocks) {
                 account.take(OBJECTS_PER_BYTES * account.workspace().blockBytes());
+                countedBlocks++;
             }
             block = source.rowsOf(number);
         }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class RowFile implements AutoCloseable {
     private static final int HEADER_BYTES = 12;
 
+    /// A longer block has a wide row.
+    private static final int WIDE_BLOCK_BYTES = 128 << 10;
+
     /// How often the disk is asked for room.
     private static final long ROOM_BYTES = 16L << 20;
 
@@ -126,7 +129,13 @@ final class RowFile implements AutoCloseable {
         account.wrote(out.length());
         files.wrote(out.length());
         noteBlock();
-        out.truncate(HEADER_BYTES);
+        if (out.length() > WIDE_BLOCK_BYTES) {
+            // Many files are written at once, and each would keep a buffer for its widest row.
+            out.reset(blockBytes + HEADER_BYTES);
+            out.putRaw(new byte[HEADER_BYTES]);
+        } else {
+            out.truncate(HEADER_BYTES);
+        }
     }
 
     private void noteBlock() {
@@ -151,6 +160,10 @@ final class RowFile implements AutoCloseable {
     int blockOf(long row) {
         int found = Arrays.binarySearch(firstRows, 0, blocks + 1, row);
         return found >= 0 ? found : -found - 2;
+    }
+
+    boolean isWide(int number) {
+        return blockStarts[number + 1] - blockStarts[number] > WIDE_BLOCK_BYTES;
     }
 
     long firstRowOf(int number) {

@@ -1,5 +1,7 @@
 package io.quorate.sql.exec.spill;
 
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.common.check.Check;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +17,16 @@ public final class Sorter implements AutoCloseable {
     private static final int PACKED_MIN = 4_096;
 
     /// @param level how often its rows were merged
-    private record Run(RowFile rows, int level) {}
+    /// @param headBytes what its widest row takes while the run is merged; 0 if no row is wide
+    private record Run(RowFile rows, int level, long headBytes) {}
 
     private final Account account;
     private final SortOrder order;
     private List<@Nullable Object[]> rows = new ArrayList<>();
     private long rowBytes;
+
+    /// As in [Run], of the rows in memory.
+    private long headBytes;
 
     /// Takes all rows once there are many.
     private @Nullable PackedRows packed;
@@ -51,6 +57,7 @@ public final class Sorter implements AutoCloseable {
         }
         rowBytes += bytes;
         rows.add(row);
+        noteWidth(row);
         if (rows.size() == PACKED_MIN && order.hasKeys()) {
             packAll();
         }
@@ -70,6 +77,15 @@ public final class Sorter implements AutoCloseable {
             writeRun();
             Check.that(target.tryAdd(row), "there is always room for one");
         }
+        noteWidth(row);
+    }
+
+    /// A merge holds the next row of each run, and the block that it came from.
+    private void noteWidth(@Nullable Object[] row) {
+        long bytes = ValueSize.ofRow(row);
+        if (bytes >= StatementMemory.LARGE_BYTES) {
+            headBytes = Math.max(headBytes, 2 * bytes);
+        }
     }
 
     private void forgetRows() {
@@ -79,7 +95,8 @@ public final class Sorter implements AutoCloseable {
     }
 
     private void writeRun() {
-        runs.add(new Run(packed == null ? writeRows() : packed.moveToFile(), 0));
+        runs.add(new Run(packed == null ? writeRows() : packed.moveToFile(), 0, headBytes));
+        headBytes = 0;
         mergeEqual();
     }
 
@@ -95,20 +112,43 @@ public final class Sorter implements AutoCloseable {
     /// Keeps the number of runs small, at the price that each row is written once more for each level: as
     /// soon as there are enough of one level, they become one of the next.
     private void mergeEqual() {
-        int together = account.workspace().runsMax();
-        while (runs.size() >= together
-                && runs.get(runs.size() - together).level() == runs.getLast().level()) {
-            mergeLast(together);
+        while (true) {
+            int equal = 1;
+            while (equal < runs.size() && runs.get(runs.size() - 1 - equal).level() == runs.getLast().level()) {
+                equal++;
+            }
+            if (equal < 2 || hasRoomBeside(equal)) {
+                return;
+            }
+            mergeLast(equal);
         }
+    }
+
+    /// Whether one more run can be merged together with the last ones.
+    private boolean hasRoomBeside(int count) {
+        return count < account.workspace().runsMax()
+                && headBytes(runs.subList(runs.size() - count, runs.size())) < account.workspace().mergeBytesMax();
+    }
+
+    private static long headBytes(List<Run> some) {
+        return some.stream().mapToLong(Run::headBytes).sum();
+    }
+
+    /// How many of the last runs can be merged at once.
+    private int mergeable() {
+        int count = Math.min(2, runs.size());
+        while (count < runs.size() && hasRoomBeside(count)) {
+            count++;
+        }
+        return count;
     }
 
     /// All rows in order. Asked for once, and then no more are added.
     public RowSource sorted() {
-        int together = account.workspace().runsMax();
-        if (runs.size() > together && !isMemoryEmpty()) {
+        if (runs.size() > mergeable() && !isMemoryEmpty()) {
             writeRun();
         }
-        while (runs.size() > together) {
+        for (int together = mergeable(); runs.size() > together; together = mergeable()) {
             mergeLast(Math.min(together, runs.size() - together + 1));
         }
         RowSource last = packed == null ? sortedRows() : packed.sorted();
@@ -128,6 +168,7 @@ public final class Sorter implements AutoCloseable {
     private void mergeLast(int count) {
         List<Run> merged = runs.subList(runs.size() - count, runs.size());
         int level = merged.getFirst().level() + 1;
+        long widest = merged.stream().mapToLong(Run::headBytes).max().orElse(0);
         RowFile run = account.newFile();
         try (Merge merge = new Merge(merged, null)) {
             for (@Nullable Object[] row = merge.next(); row != null; row = merge.next()) {
@@ -137,7 +178,7 @@ public final class Sorter implements AutoCloseable {
         run.finish();
         merged.forEach(each -> each.rows().close());
         merged.clear();
-        runs.add(new Run(run, level));
+        runs.add(new Run(run, level, widest));
     }
 
     public boolean isOnDisk() {
@@ -168,6 +209,7 @@ public final class Sorter implements AutoCloseable {
 
         /// @param last rows in memory that came after those of all runs
         Merge(List<Run> merged, @Nullable RowSource last) {
+            StatementMemory.need(headBytes(merged));
             sources = new RowSource[merged.size() + (last == null ? 0 : 1)];
             heads = new Object[sources.length][];
             for (int run = 0; run < sources.length; run++) {

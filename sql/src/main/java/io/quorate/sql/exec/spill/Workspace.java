@@ -22,6 +22,7 @@ public final class Workspace implements AutoCloseable {
     private static final int BLOCK_PARTS = 2048;
     private static final int BLOCK_BYTES_MIN = 1024;
     private static final int BLOCK_BYTES_MAX = 64 * 1024;
+    private static final int MERGE_BYTES_MIN = 1 << 20;
 
     private final NodeMemory node;
     private final TemporaryFiles files;
@@ -157,6 +158,11 @@ public final class Workspace implements AutoCloseable {
     /// How many runs may be read at the same time.
     int runsMax() {
         return (int) Math.max(16, spillableBytesMax / 8 / blockBytes());
+    }
+
+    /// For the next rows of runs that are merged, where rows are wide.
+    long mergeBytesMax() {
+        return Math.max(MERGE_BYTES_MIN, spillableBytesMax / 4);
     }
 
     /// Gives everything back and deletes all files, whatever the steps have left behind.

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.window;
 
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.function.Accumulator;
@@ -18,6 +19,7 @@ final class WindowAggregate implements WindowValues {
     private Accumulator accumulator;
     private int start;
     private int end;
+    private long keptBytes;
     private boolean known;
     private @Nullable Object result;
 
@@ -44,6 +46,7 @@ final class WindowAggregate implements WindowValues {
         }
         if (!grows) {
             accumulator = aggregate.newAccumulator(frame.context().call());
+            keptBytes = 0;
             start = bounds.start();
             end = start;
         }
@@ -63,6 +66,11 @@ final class WindowAggregate implements WindowValues {
             @Nullable Object[] values = new Object[call.arguments().size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = frame.evaluate(call.arguments().get(i), row);
+            }
+            if (accumulator.collects()) {
+                keptBytes += accumulator.keptBytes(values);
+                // The result is a copy.
+                StatementMemory.need(2 * keptBytes);
             }
             accumulator.add(values);
         }

@@ -23,6 +23,7 @@ final class ArrayText {
     private final List<@Nullable Object> elements = new ArrayList<>();
     private final List<Integer> lengths = new ArrayList<>();
     private int position;
+    private long heapBytes;
 
     private ArrayText(String text, SqlType elementType, SessionFormat format) {
         this.text = text;
@@ -72,12 +73,13 @@ final class ArrayText {
 
     private static void appendElement(
             StringBuilder out, SqlType type, @Nullable Object value, SessionFormat format) {
-        ValueSize.check(out.length());
         if (value == null) {
+            ValueSize.check(out.length());
             out.append("NULL");
             return;
         }
         String element = TypeText.encode(type, value, format);
+        ValueSize.check((long) out.length() + element.length());
         if (!needsQuotes(element)) {
             out.append(element);
             return;
@@ -274,8 +276,11 @@ final class ArrayText {
             throw malformed("Unexpected \"" + peek() + "\" character.");
         }
         boolean isNull = !quoted && element.toString().equalsIgnoreCase("null");
-        ValueSize.checkElements(elements.size());
-        elements.add(isNull ? null : TypeText.decode(elementType, element.toString(), format));
+        Object value = isNull ? null : TypeText.decode(elementType, element.toString(), format);
+        elements.add(value);
+        // The list is copied.
+        heapBytes += ValueSize.ofElement(value) + 2 * Long.BYTES;
+        ValueSize.count(heapBytes);
     }
 
     private void readQuoted(StringBuilder element) {

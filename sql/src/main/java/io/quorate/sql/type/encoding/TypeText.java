@@ -258,6 +258,7 @@ public final class TypeText {
 
     private static SqlArray decodeVector(SqlType type, String text, SessionFormat format) {
         SqlType elementType = elementOf(type);
+        ValueSize.checkElements(text.length() / 2);
         List<@Nullable Object> elements = new ArrayList<>();
         for (String element : text.strip().split("\\s+")) {
             if (!element.isEmpty()) {
@@ -271,7 +272,6 @@ public final class TypeText {
         StringBuilder out = new StringBuilder("(");
         for (int i = 0; i < fields.size(); i++) {
             TypedDatum field = (TypedDatum) fields.get(i);
-            ValueSize.check(out.length());
             out.append(i > 0 ? "," : "");
             if (field.value() != null) {
                 appendField(out, encode(field.type(), field.value(), format));
@@ -282,10 +282,13 @@ public final class TypeText {
 
     private static void appendField(StringBuilder out, String field) {
         boolean quote = field.isEmpty();
+        int doubled = 0;
         for (int i = 0; i < field.length(); i++) {
             char c = field.charAt(i);
-            quote |= "\"\\(),".indexOf(c) >= 0 || NumberText.isBlank(c);
+            doubled += c == '"' || c == '\\' ? 1 : 0;
+            quote |= doubled > 0 || c == '(' || c == ')' || c == ',' || NumberText.isBlank(c);
         }
+        ValueSize.check((long) out.length() + field.length() + doubled);
         if (!quote) {
             out.append(field);
             return;
@@ -293,7 +296,10 @@ public final class TypeText {
         out.append('"');
         for (int i = 0; i < field.length(); i++) {
             char c = field.charAt(i);
-            out.append(c == '"' || c == '\\' ? Character.toString(c) : "").append(c);
+            if (c == '"' || c == '\\') {
+                out.append(c);
+            }
+            out.append(c);
         }
         out.append('"');
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.type.encoding;
 
+import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
@@ -244,8 +245,11 @@ public final class ValueEncoding {
             throw new CorruptBytes("an array of " + size + " elements is cut off");
         }
         @Nullable Object[] elements = new Object[size];
+        long bytes = 0;
         for (int i = 0; i < size; i++) {
             elements[i] = reader.getBoolean() ? decode(elementType, reader.getBytes()) : null;
+            bytes += ValueSize.ofElement(elements[i]);
+            ValueSize.count(bytes);
         }
         return new SqlArray(elementType, lengths, lows, elements);
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.type.numeric;
 
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.SqlType;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Numbers as text, except the output of floats ([FloatText]).
 public final class NumberText {
     private static final Pattern DECIMAL =
-            Pattern.compile("[+-]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)?");
+            Pattern.compile("[+-]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][+-]?[0-9]++)?");
     private static final long OID_MAX = 0xffff_ffffL;
 
     private NumberText() {}
@@ -79,21 +80,7 @@ public final class NumberText {
         if (!DECIMAL.matcher(number).matches()) {
             throw TypeErrors.invalidSyntax(SqlType.NUMERIC, text);
         }
-        int exponentAt = Math.max(number.indexOf('e'), number.indexOf('E'));
-        if (exponentAt < 0) {
-            return Numeric.of(new BigDecimal(number));
-        }
-        BigDecimal mantissa = new BigDecimal(number.substring(0, exponentAt));
-        Long exponent = parseLong(number.substring(exponentAt + 1));
-        if (exponent == null || Math.abs(exponent) > Numeric.INTEGER_DIGITS_MAX * 2L) {
-            if (mantissa.signum() == 0 || exponent != null && exponent < 0) {
-                return Numeric.of(BigDecimal.ZERO.setScale(Numeric.SCALE_MAX));
-            }
-            throw Numeric.overflow();
-        }
-        // The digits shown are those of the mantissa, moved.
-        BigDecimal value = mantissa.scaleByPowerOfTen(exponent.intValue());
-        return Numeric.of(value.signum() == 0 && value.scale() < 0 ? BigDecimal.ZERO : value);
+        return Numeric.of(Decimals.parse(number));
     }
 
     public static double parseFloat8(String text) {
@@ -156,11 +143,11 @@ public final class NumberText {
     }
 
     private static @Nullable Long parseLong(String digits) {
-        if (digits.length() <= 18) {
+        try {
             return Long.parseLong(digits);
+        } catch (NumberFormatException outOfRange) {
+            return null;
         }
-        BigInteger value = new BigInteger(digits);
-        return value.bitLength() > 63 ? null : value.longValue();
     }
 
     private static boolean isZero(String number) {

@@ -1,5 +1,7 @@
 package io.quorate.sql.type.numeric;
 
+import io.quorate.sql.type.ValueSize;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Arithmetic has PostgreSQL's result scales: sums show the longer of the two fractions, products
 /// the sum of both, quotients at least 16 significant digits, and everything rounds half away from
 /// zero. `compareTo` and `equals` disregard trailing zeros; NaN equals itself and is the largest.
-public final class Numeric implements Comparable<Numeric> {
+public final class Numeric implements Comparable<Numeric>, ValueSize.Sized {
     public static final Numeric ZERO = new Numeric(BigDecimal.ZERO);
     public static final Numeric ONE = new Numeric(BigDecimal.ONE);
     public static final Numeric NAN = new Numeric(Double.NaN);
@@ -25,9 +27,9 @@ public final class Numeric implements Comparable<Numeric> {
     public static final Numeric NEGATIVE_INFINITY = new Numeric(Double.NEGATIVE_INFINITY);
 
     /// The most digits before and after the point that the storage format holds.
-    static final int INTEGER_DIGITS_MAX = 131_072;
+    static final int INTEGER_DIGITS_MAX = Decimals.INTEGER_DIGITS_MAX;
 
-    public static final int SCALE_MAX = 16_383;
+    public static final int SCALE_MAX = Decimals.SCALE_MAX;
 
     /// Quotients, roots and logarithms show no more digits than this after the point.
     static final int DISPLAY_SCALE_MAX = 1_000;
@@ -60,16 +62,7 @@ public final class Numeric implements Comparable<Numeric> {
 
     /// A negative scale becomes zero. 22003 beyond the digits that the type holds.
     public static Numeric of(BigDecimal value) {
-        if ((long) value.precision() - value.scale() > INTEGER_DIGITS_MAX && value.signum() != 0) {
-            throw overflow();
-        }
-        if (value.scale() < 0) {
-            return new Numeric(value.setScale(0));
-        }
-        return new Numeric(
-                value.scale() > SCALE_MAX
-                        ? value.setScale(SCALE_MAX, RoundingMode.HALF_UP)
-                        : value);
+        return new Numeric(Decimals.fit(value));
     }
 
     /// The digits that a double surely has: 15 of them.
@@ -94,6 +87,11 @@ public final class Numeric implements Comparable<Numeric> {
                         .round(new MathContext(digits, RoundingMode.HALF_EVEN))
                         .stripTrailingZeros();
         return of(rounded);
+    }
+
+    @Override
+    public long heapBytes() {
+        return finite == null ? 0 : 24 + Decimals.heapBytes(finite);
     }
 
     public boolean isFinite() {
@@ -258,8 +256,7 @@ public final class Numeric implements Comparable<Numeric> {
     }
 
     static QuorateException overflow() {
-        return new QuorateException(
-                ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
+        return Decimals.overflow();
     }
 
     private static void requireDivisor(BigDecimal divisor) {

@@ -1,0 +1,85 @@
+package io.quorate.sql.decimal;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+
+/// Decimals within the limits of `numeric`.
+public final class Decimals {
+    /// The most digits before and after the point.
+    public static final int INTEGER_DIGITS_MAX = 131_072;
+
+    public static final int SCALE_MAX = 16_383;
+
+    /// A text up to this length is converted without a look at its digits.
+    private static final int SHORT_LENGTH = 100;
+
+    /// Larger exponents have the same effect as this one.
+    private static final long EXPONENT_MAX = 1L << 40;
+
+    private Decimals() {}
+
+    /// With a scale from 0 to [#SCALE_MAX], rounded if necessary. 22003 for too many digits before the point.
+    public static BigDecimal fit(BigDecimal value) {
+        if (value.signum() != 0 && (long) value.precision() - value.scale() > INTEGER_DIGITS_MAX) {
+            throw overflow();
+        }
+        if (value.scale() < 0) {
+            return value.setScale(0);
+        }
+        return value.scale() > SCALE_MAX ? value.setScale(SCALE_MAX, RoundingMode.HALF_UP) : value;
+    }
+
+    /// Converts only the digits that [#fit] can keep, since conversion takes quadratic time.
+    ///
+    /// @param text valid: an optional sign, digits with an optional point, and an optional exponent
+    public static BigDecimal parse(String text) {
+        int exponentAt = Math.max(text.indexOf('e'), text.indexOf('E'));
+        if (exponentAt < 0 && text.length() <= SHORT_LENGTH) {
+            return new BigDecimal(text);
+        }
+        Cancellation.step();
+        String mantissa = exponentAt < 0 ? text : text.substring(0, exponentAt);
+        int point = mantissa.indexOf('.');
+        long scale = (point < 0 ? 0 : mantissa.length() - point - 1) - (exponentAt < 0 ? 0 : exponent(text, exponentAt + 1));
+        String digits = mantissa.replace(".", "");
+        int first = 0;
+        while (first < digits.length() && digits.charAt(first) <= '0') {
+            first++;
+        }
+        // One digit beyond the scale decides the rounding.
+        long dropped = Math.max(0, scale - SCALE_MAX - 1);
+        long kept = digits.length() - first - dropped;
+        if (kept <= 0) {
+            return BigDecimal.ZERO.setScale(Math.clamp(scale, 0, SCALE_MAX));
+        }
+        if (digits.length() - first - scale > INTEGER_DIGITS_MAX) {
+            throw overflow();
+        }
+        BigInteger unscaled = new BigInteger(digits.substring(first, first + (int) kept));
+        return fit(new BigDecimal(text.startsWith("-") ? unscaled.negate() : unscaled, (int) (scale - dropped)));
+    }
+
+    private static long exponent(String text, int from) {
+        long size = 0;
+        for (int i = from; i < text.length(); i++) {
+            if (text.charAt(i) >= '0') {
+                size = Math.min(EXPONENT_MAX, 10 * size + text.charAt(i) - '0');
+            }
+        }
+        return text.charAt(from) == '-' ? -size : size;
+    }
+
+    /// On a 64-bit JVM with compressed references.
+    public static long heapBytes(BigDecimal value) {
+        int bits = value.unscaledValue().bitLength();
+        return bits < Long.SIZE ? 40 : 96 + (bits + Long.SIZE - 1L) / Long.SIZE * Long.BYTES;
+    }
+
+    public static QuorateException overflow() {
+        return new QuorateException(ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.sql.exec.scan;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.common.env.Cancellation;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the values of keys in batches that are bounded in bytes. The width of rows is not known beforehand, so a batch
+/// that turns out too large is dropped and read again in smaller ones.
+public final class KeyReader {
+    /// Of the values that are read together. A single value may be larger.
+    public static final long BATCH_BYTES_MAX = 4 << 20;
+
+    private static final int BATCH_KEYS_MAX = 4_096;
+
+    private final Transaction transaction;
+    private List<ByteSlice> keys = List.of();
+    private int position;
+
+    /// The values of the keys before `batchEnd`.
+    private Map<ByteSlice, ByteSlice> batch = Map.of();
+
+    private int batchEnd;
+
+    /// Follows the width of the rows, also from one list of keys to the next.
+    private int batchKeys = BATCH_KEYS_MAX;
+
+    public KeyReader(Transaction transaction) {
+        this.transaction = transaction;
+    }
+
+    /// Drops what is left of earlier keys.
+    public void start(List<ByteSlice> wanted) {
+        keys = wanted;
+        position = 0;
+        batch = Map.of();
+        batchEnd = 0;
+    }
+
+    /// The next key that has a value, in the order given; null after the last.
+    public @Nullable KeyValue next() {
+        while (position < keys.size()) {
+            Cancellation.step();
+            if (position == batchEnd) {
+                fill();
+            }
+            ByteSlice key = keys.get(position++);
+            ByteSlice value = batch.get(key);
+            if (value != null) {
+                return new KeyValue(key, value);
+            }
+        }
+        return null;
+    }
+
+    private void fill() {
+        batch = Map.of();
+        while (true) {
+            int count = Math.min(batchKeys, keys.size() - position);
+            Map<ByteSlice, ByteSlice> values = tryRead(transaction, keys.subList(position, position + count));
+            if (values != null) {
+                batch = values;
+                batchEnd = position + count;
+                if (count == batchKeys && bytesOf(values) < BATCH_BYTES_MAX / 2) {
+                    batchKeys = Math.min(BATCH_KEYS_MAX, 2 * batchKeys);
+                }
+                return;
+            }
+            batchKeys = Math.max(1, count / 8);
+        }
+    }
+
+    /// The keys that have a value, with it. Null if there are several, and their values are too large for one batch.
+    public static @Nullable Map<ByteSlice, ByteSlice> tryRead(Transaction transaction, List<ByteSlice> keys) {
+        if (keys.size() > 1) {
+            return transaction.tryGetAll(keys, BATCH_BYTES_MAX);
+        }
+        ByteSlice value = keys.isEmpty() ? null : transaction.get(keys.getFirst());
+        return value == null ? Map.of() : Map.of(keys.getFirst(), value);
+    }
+
+    private static long bytesOf(Map<ByteSlice, ByteSlice> values) {
+        long bytes = 0;
+        for (ByteSlice value : values.values()) {
+            bytes += value.length();
+        }
+        return bytes;
+    }
+}
