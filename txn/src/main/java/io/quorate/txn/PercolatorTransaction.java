@@ -1,7 +1,5 @@
 package io.quorate.txn;
 
-import io.quorate.txn.read.LockedRows;
-import io.quorate.txn.call.ValueBudget;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -23,11 +21,13 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.buffer.WriteHorizon;
+import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.commit.AbortReason;
 import io.quorate.txn.commit.CommitLimit;
 import io.quorate.txn.commit.CommitOutcome;
 import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.LockedRows;
 import io.quorate.txn.read.ProgramPieces;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
@@ -467,7 +467,10 @@ final class PercolatorTransaction implements Transaction {
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
         // there either.
         ValueBudget budget = ValueBudget.ofLocks();
-        Map<ByteSlice, ByteSlice> values = known.isEmpty() ? Map.of() : unvalidatedReader().getAll(new ArrayList<>(known), budget);
+        Map<ByteSlice, ByteSlice> values =
+                known.isEmpty()
+                        ? Map.of()
+                        : unvalidatedReader().getAll(new ArrayList<>(known), budget);
         List<LockedRow> inOrder = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
@@ -476,7 +479,10 @@ final class PercolatorTransaction implements Transaction {
                 countAsRead(key);
             }
             Write own = buffer.get(key);
-            inOrder.add(own != null && !row.skipped() ? new LockedRow(false, budget.keep(own.value())) : row);
+            inOrder.add(
+                    own != null && !row.skipped()
+                            ? new LockedRow(false, budget.keep(own.value()))
+                            : row);
         }
         return new LockedRows(keys, inOrder, mode, this::lockedValue);
     }

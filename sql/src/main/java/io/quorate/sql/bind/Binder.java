@@ -115,7 +115,9 @@ public final class Binder {
                 (change, scope, position) -> changeInWith(binding, change, scope, position));
         BoundStatement bound = byKind(binding, statement);
         if (bound.columns().size() > COLUMNS_MAX) {
-            throw new QuorateException(ErrorCode.TOO_MANY_COLUMNS, "target lists can have at most " + COLUMNS_MAX + " entries");
+            throw new QuorateException(
+                    ErrorCode.TOO_MANY_COLUMNS,
+                    "target lists can have at most " + COLUMNS_MAX + " entries");
         }
         return new Bound(bound, binding.privileges());
     }

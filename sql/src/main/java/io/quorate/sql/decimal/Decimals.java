@@ -44,7 +44,9 @@ public final class Decimals {
         Cancellation.step();
         String mantissa = exponentAt < 0 ? text : text.substring(0, exponentAt);
         int point = mantissa.indexOf('.');
-        long scale = (point < 0 ? 0 : mantissa.length() - point - 1) - (exponentAt < 0 ? 0 : exponent(text, exponentAt + 1));
+        long scale =
+                (point < 0 ? 0 : mantissa.length() - point - 1)
+                        - (exponentAt < 0 ? 0 : exponent(text, exponentAt + 1));
         String digits = mantissa.replace(".", "");
         int first = 0;
         while (first < digits.length() && digits.charAt(first) <= '0') {
@@ -60,7 +62,10 @@ public final class Decimals {
             throw overflow();
         }
         BigInteger unscaled = new BigInteger(digits.substring(first, first + (int) kept));
-        return fit(new BigDecimal(text.startsWith("-") ? unscaled.negate() : unscaled, (int) (scale - dropped)));
+        return fit(
+                new BigDecimal(
+                        text.startsWith("-") ? unscaled.negate() : unscaled,
+                        (int) (scale - dropped)));
     }
 
     private static long exponent(String text, int from) {
@@ -80,6 +85,7 @@ public final class Decimals {
     }
 
     public static QuorateException overflow() {
-        return new QuorateException(ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
+        return new QuorateException(
+                ErrorCode.NUMERIC_VALUE_OUT_OF_RANGE, "value overflows numeric format");
     }
 }

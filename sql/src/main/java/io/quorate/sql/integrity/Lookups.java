@@ -1,12 +1,11 @@
 package io.quorate.sql.integrity;
 
-import io.quorate.sql.exec.scan.KeyReader;
-import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

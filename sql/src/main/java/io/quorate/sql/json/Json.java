@@ -1,13 +1,8 @@
 package io.quorate.sql.json;
 
-import io.quorate.sql.decimal.Decimals;
-import io.quorate.common.env.Cancellation;
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.check.Check;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
+import io.quorate.sql.decimal.Decimals;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.quorate.sql.json;
 
 import java.util.HexFormat;
-import io.quorate.common.memory.StatementMemory;
 import java.util.Iterator;
 import java.util.Map;
 

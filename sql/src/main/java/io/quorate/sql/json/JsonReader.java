@@ -2,7 +2,6 @@ package io.quorate.sql.json;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.common.memory.StatementMemory;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,9 +2,6 @@ package io.quorate.sql.json;
 
 import io.quorate.common.memory.MemoryPool;
 import io.quorate.sql.decimal.Decimals;
-import io.quorate.common.error.ErrorCode;
-import io.quorate.common.error.QuorateException;
-import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

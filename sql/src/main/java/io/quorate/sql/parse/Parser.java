@@ -70,7 +70,8 @@ public final class Parser {
     }
 
     private static Statement statement(Grammar grammar) {
-        return grammar.tokens.parse(() -> grammar.systemTimes.around(grammar.statements.statement()));
+        return grammar.tokens.parse(
+                () -> grammar.systemTimes.around(grammar.statements.statement()));
     }
 
     private static <T> T whole(Grammar grammar, T result) {

@@ -1,8 +1,6 @@
 package io.quorate.sql.parse;
 
-import java.util.function.Supplier;
 import io.quorate.common.env.Cancellation;
-import java.util.Arrays;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -12,7 +10,9 @@ import io.quorate.sql.parse.lex.Lexer;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The tokens of one text as the parsers look at them: a cursor with any lookahead, and the two
 /// errors of syntax. Keywords and symbols are asked for by their text, so that the parsers read
@@ -67,8 +67,8 @@ final class Tokens {
             if (isSent) {
                 StatementMemory.addToSyntax(TOKEN_BYTES + treeBytes(token));
                 if (read.size() >= UNCHECKED_TOKENS) {
- Cancellation.step();
- }
+                    Cancellation.step();
+                }
             }
             read.add(token);
         }

@@ -69,7 +69,11 @@ public final class RowColumns {
                         .mapToObj(i -> (ColumnSource.Stored) sources.get(i))
                         .toArray(ColumnSource.Stored[]::new);
         seen = new boolean[columns.length];
-        defaultBytes = Arrays.stream(missing).map(ColumnSource.Stored::missing).mapToInt(older -> older == null ? 0 : older.length()).sum();
+        defaultBytes =
+                Arrays.stream(missing)
+                        .map(ColumnSource.Stored::missing)
+                        .mapToInt(older -> older == null ? 0 : older.length())
+                        .sum();
     }
 
     /// The stored size of what [#set] may decode: the value, a long key, and the defaults of columns that are younger than

@@ -1,12 +1,12 @@
 package io.quorate.sql.type;
 
-import java.util.List;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.json.Json;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// How large a single value may become. PostgreSQL allows 1 GiB, and a process for each session; here all sessions

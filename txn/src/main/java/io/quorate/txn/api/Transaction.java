@@ -1,6 +1,5 @@
 package io.quorate.txn.api;
 
-import java.util.Collections;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
@@ -8,6 +7,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -57,7 +57,9 @@ public interface Transaction {
     /// As [#getAll], but null as soon as the values that must be fetched exceed `bytesMax` together.
     default @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax) {
         Map<ByteSlice, ByteSlice> values = getAll(keys);
-        return values.values().stream().mapToLong(ByteSlice::length).sum() > bytesMax ? null : values;
+        return values.values().stream().mapToLong(ByteSlice::length).sum() > bytesMax
+                ? null
+                : values;
     }
 
     /// What [#scanEach] reads at most, besides one page.

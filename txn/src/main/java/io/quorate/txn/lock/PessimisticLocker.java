@@ -1,6 +1,5 @@
 package io.quorate.txn.lock;
 
-import io.quorate.txn.call.ValueBudget;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -19,6 +18,7 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.call.ValueBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -170,8 +170,11 @@ public final class PessimisticLocker {
         }
 
         private SendResult withinBudget(SendResult result) {
-            return result instanceof SendResult.Answered(RegionReply.Locked locked) && locked.error() == null
-                    ? new SendResult.Answered(new RegionReply.Locked(null, budget.keepAll(locked.values()), locked.forUpdate()))
+            return result instanceof SendResult.Answered(RegionReply.Locked locked)
+                            && locked.error() == null
+                    ? new SendResult.Answered(
+                            new RegionReply.Locked(
+                                    null, budget.keepAll(locked.values()), locked.forUpdate()))
                     : result;
         }
 

@@ -1,9 +1,9 @@
 package io.quorate.txn.read;
 
-import io.quorate.txn.call.ValueBudget;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.RowLock;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.call.ValueBudget;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.function.Function;
@@ -17,7 +17,11 @@ public final class LockedRows extends AbstractList<LockedRow> {
     private final RowLock mode;
     private final Function<ByteSlice, @Nullable ByteSlice> reader;
 
-    public LockedRows(List<ByteSlice> keys, List<LockedRow> rows, RowLock mode, Function<ByteSlice, @Nullable ByteSlice> reader) {
+    public LockedRows(
+            List<ByteSlice> keys,
+            List<LockedRow> rows,
+            RowLock mode,
+            Function<ByteSlice, @Nullable ByteSlice> reader) {
         this.keys = keys;
         this.rows = rows;
         this.mode = mode;
@@ -31,7 +35,8 @@ public final class LockedRows extends AbstractList<LockedRow> {
             return row;
         }
         // With KEY SHARE a value tells only that the row exists.
-        return new LockedRow(false, mode == RowLock.KEY_SHARE ? ByteSlice.EMPTY : reader.apply(keys.get(index)));
+        return new LockedRow(
+                false, mode == RowLock.KEY_SHARE ? ByteSlice.EMPTY : reader.apply(keys.get(index)));
     }
 
     @Override

@@ -1,8 +1,5 @@
 package io.quorate.txn.read;
 
-import io.quorate.txn.call.ValueBudget;
-import io.quorate.txn.api.Transaction;
-import java.util.Collections;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Promise;
@@ -22,13 +19,16 @@ import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Settlement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -208,7 +208,7 @@ public final class SnapshotReader {
         Deque<KeyRange> open = new ArrayDeque<>(ranges);
         Waiting waiting = new Waiting();
         while (!open.isEmpty() && !budget.isStopped()) {
- List<KeyRange> asked = List.copyOf(open);
+            List<KeyRange> asked = List.copyOf(open);
             RegionReply.Rows page =
                     tryOnce(
                             RegionReply.Rows.class,
@@ -411,7 +411,8 @@ public final class SnapshotReader {
                     "one answer for each key that was read, %d of %d",
                     count,
                     open.size());
-            List<@Nullable ByteSlice> kept = budget == null ? values.values() : budget.keepAll(values.values());
+            List<@Nullable ByteSlice> kept =
+                    budget == null ? values.values() : budget.keepAll(values.values());
             if (count == keys.size()) {
                 return new Part(keys, kept);
             }

@@ -1,6 +1,5 @@
 package io.quorate.sql.bind.query;
 
-import io.quorate.sql.bind.scope.Binding;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
@@ -8,6 +7,7 @@ import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
@@ -232,7 +232,9 @@ final class ConditionBinder {
         for (Expr value : values) {
             children.add(coercer.toArgument(value, equality.argumentTypes().get(1), position));
         }
-        Expr bound = inFixedFirst(new Expr.InList(Callee.of(equality), children, list.negated()), position);
+        Expr bound =
+                inFixedFirst(
+                        new Expr.InList(Callee.of(equality), children, list.negated()), position);
         if (!(bound instanceof Expr.InList)) {
             binding.repeat(operandSize, bound.children().size() - 1, position);
         }

@@ -1,7 +1,5 @@
 package io.quorate.sql.bind.query;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
@@ -29,7 +27,9 @@ import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -235,7 +235,8 @@ public final class QueryBinder {
         Query.SetOperation run = chain.getFirst();
         for (Query.SetOperation operation : chain) {
             BoundRel right = bind(operation.right(), scope, false);
-            List<SqlType> types = commonTypes(operation, columns, right.columns(), settled && operation == last);
+            List<SqlType> types =
+                    commonTypes(operation, columns, right.columns(), settled && operation == last);
             String name = operation.kind().name();
             int position = operation.right().position();
             boolean extendsRun =
@@ -244,7 +245,12 @@ public final class QueryBinder {
                             && operation.all() == run.all()
                             && branches.getLast().types().equals(types);
             if (!extendsRun) {
-                Rel left = toTypes(new BoundRel(balanced(run, branches), columns), types, name, position);
+                Rel left =
+                        toTypes(
+                                new BoundRel(balanced(run, branches), columns),
+                                types,
+                                name,
+                                position);
                 branches = new ArrayList<>(List.of(left));
             }
             branches.add(toTypes(right, types, name, position));
@@ -258,7 +264,10 @@ public final class QueryBinder {
     }
 
     private static List<SqlType> commonTypes(
-            Query.SetOperation operation, List<OutputColumn> left, List<OutputColumn> right, boolean settled) {
+            Query.SetOperation operation,
+            List<OutputColumn> left,
+            List<OutputColumn> right,
+            boolean settled) {
         String name = operation.kind().name();
         int position = operation.right().position();
         if (left.size() != right.size()) {
@@ -269,7 +278,12 @@ public final class QueryBinder {
         }
         List<SqlType> types = new ArrayList<>();
         for (int i = 0; i < left.size(); i++) {
-            types.add(commonType(List.of(left.get(i).type(), right.get(i).type()), settled || !operation.all(), name, position));
+            types.add(
+                    commonType(
+                            List.of(left.get(i).type(), right.get(i).type()),
+                            settled || !operation.all(),
+                            name,
+                            position));
         }
         if (!operation.all()) {
             types.forEach(type -> Sorting.requireEquality(type, position));

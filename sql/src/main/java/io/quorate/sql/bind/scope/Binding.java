@@ -1,9 +1,9 @@
 package io.quorate.sql.bind.scope;
 
-import io.quorate.common.memory.StatementMemory;
-import io.quorate.common.env.Cancellation;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
@@ -202,7 +202,8 @@ public final class Binding {
         Binding statement = statement();
         statement.expressions += size * times;
         if (size > REPEATED_SIZE_MAX && size > REPEATED_FACTOR_MAX * statement.writtenExpressions) {
-            throw Errors.error(ErrorCode.STATEMENT_TOO_COMPLEX, "statement is too complex", position)
+            throw Errors.error(
+                            ErrorCode.STATEMENT_TOO_COMPLEX, "statement is too complex", position)
                     .withDetail("BETWEEN and IN repeat their operands, and are nested too deeply.");
         }
         StatementMemory.addToPlan(size * times * StatementMemory.EXPRESSION_BYTES);

@@ -1,10 +1,10 @@
 package io.quorate.sql.ddl.online;
 
-import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;

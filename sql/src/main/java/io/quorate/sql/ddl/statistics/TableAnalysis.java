@@ -186,7 +186,10 @@ final class TableAnalysis {
         for (@Nullable Object[] row : sample) {
             Object value = row[position];
             if (value != null) {
-                ByteSlice stored = fragment.columns().get(position).type() == SqlType.BYTEA ? (ByteSlice) value : null;
+                ByteSlice stored =
+                        fragment.columns().get(position).type() == SqlType.BYTEA
+                                ? (ByteSlice) value
+                                : null;
                 int valueBytes = stored != null ? stored.length() : width(type, value);
                 width += valueBytes;
                 if (valueBytes <= VALUE_BYTES_MAX) {

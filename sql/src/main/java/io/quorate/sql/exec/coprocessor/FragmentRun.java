@@ -1,7 +1,5 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.sql.type.ValueSize;
-import java.util.function.BooleanSupplier;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
@@ -15,8 +13,10 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.row.ColumnSource;
 import io.quorate.sql.row.RowColumns;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.vector.Column;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a fragment over a page of rows, batch by batch.
@@ -79,7 +79,7 @@ final class FragmentRun implements RowPrograms.Run {
         int capacity = batchRows(fragment);
         selected = new int[capacity];
         sources = fragment.columns();
-        
+
         given =
                 fragment.output() instanceof Fragment.Output.Rows rows && !fragment.isBrief()
                         ? rows.slots().stream().map(sources::get).toList()
@@ -174,9 +174,10 @@ final class FragmentRun implements RowPrograms.Run {
                 for (Column column : columns.columns()) {
                     StatementMemory.pin(ValueSize.estimate(column.get(batchRows - 1)));
                 }
-                
+
                 return computeBatch();
-            }) && hasRoom();
+            })
+                    && hasRoom();
         }
         columns.set(batchRows++, key, value);
         if (batchRows < selected.length && batchBytes < BYTES_MAX) {
@@ -187,7 +188,8 @@ final class FragmentRun implements RowPrograms.Run {
 
     /// Whether the result is surely short enough to go on.
     private boolean hasRoom() {
-        return sink.keptBytes() < KEPT_BYTES_MAX && (givenBytes < BYTES_MAX || rowsMax > 0 && rowsMax * longestRow < BYTES_MAX);
+        return sink.keptBytes() < KEPT_BYTES_MAX
+                && (givenBytes < BYTES_MAX || rowsMax > 0 && rowsMax * longestRow < BYTES_MAX);
     }
 
     /// Rows that were taken and wait for a full batch.

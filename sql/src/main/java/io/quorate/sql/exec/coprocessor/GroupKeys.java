@@ -1,7 +1,7 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.value.Datums;
 import io.quorate.sql.vector.Column;
 import java.util.Arrays;

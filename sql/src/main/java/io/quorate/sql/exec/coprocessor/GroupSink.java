@@ -1,6 +1,5 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.codec.ByteWriter;
@@ -11,6 +10,7 @@ import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.vector.Column;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,7 +27,7 @@ public final class SampleRun implements RowPrograms.Run {
     private static final long BYTES_MAX = 2L << 20;
 
     private final RowColumns columns;
-    
+
     private final List<ColumnSketch> sketches = new ArrayList<>();
     private final long[] lots = new long[BATCH_ROWS];
     private final int[] bytes = new int[BATCH_ROWS];
@@ -53,8 +53,9 @@ public final class SampleRun implements RowPrograms.Run {
 
     public SampleRun(Fragment fragment) {
         columns = new RowColumns(fragment.keyTypes(), fragment.columns(), BATCH_ROWS);
-        
-        kept = fragment.givenTypes().stream()
+
+        kept =
+                fragment.givenTypes().stream()
                         .map(type -> new Column(type, BATCH_ROWS))
                         .toArray(Column[]::new);
         for (Column column : columns.columns()) {

@@ -1,9 +1,9 @@
 package io.quorate.sql.exec.coprocessor;
 
-import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.plan.Fragment;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.vector.Column;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.quorate.sql.exec.dml;
 
-import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -18,6 +17,7 @@ import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
@@ -110,7 +110,8 @@ final class TargetRows implements AutoCloseable {
                 batch.add(row);
                 batchBytes += ValueSize.ofRow(row);
             }
-            if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS || batchBytes >= ChangeOperator.LOCK_BATCH_BYTES) {
+            if (batch.size() == ChangeOperator.LOCK_BATCH_KEYS
+                    || batchBytes >= ChangeOperator.LOCK_BATCH_BYTES) {
                 targets.lock(batch, mode, frame);
                 batch.clear();
                 batchBytes = 0;

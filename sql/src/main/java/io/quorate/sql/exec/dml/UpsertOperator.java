@@ -1,16 +1,11 @@
 package io.quorate.sql.exec.dml;
 
-import io.quorate.region.api.RegionReply.KeyValue;
-import java.util.function.BiConsumer;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import io.quorate.sql.type.ValueSize;
-import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
 import io.quorate.sql.catalog.IndexDescriptor;
@@ -18,11 +13,13 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
 import io.quorate.sql.type.Types;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
@@ -33,7 +30,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// INSERT … ON CONFLICT. Whether a row is there is decided under locks: the keys that a new row would
@@ -59,7 +59,8 @@ public final class UpsertOperator extends ChangeOperator {
     /// CHECK OPTION applies only to rows that are written; a partition's bound to every proposed row.
     private final boolean checksViewLate;
 
-    // Looked up by key only. The key of the row under each arbiter key, this statement's writes included;
+    // Looked up by key only. The key of the row under each arbiter key, this statement's writes
+    // included;
     // null where there is none.
     private final Map<ByteSlice, @Nullable ByteSlice> known = new HashMap<>();
 
@@ -103,9 +104,9 @@ public final class UpsertOperator extends ChangeOperator {
             batch.add(proposal(writer, row));
             batchBytes += ValueSize.ofRow(row);
             if (batch.size() == LOCK_BATCH_KEYS || batchBytes >= LOCK_BATCH_BYTES) {
- carryOut(batch, writer);
- batch.clear();
- batchBytes = 0;
+                carryOut(batch, writer);
+                batch.clear();
+                batchBytes = 0;
             }
         }
         carryOut(batch, writer);
@@ -181,7 +182,8 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     /// Notes the value of an arbiter key, and takes the key out of `open`.
-    private void found(Map<ByteSlice, IndexDescriptor> open, ByteSlice key, @Nullable ByteSlice value) {
+    private void found(
+            Map<ByteSlice, IndexDescriptor> open, ByteSlice key, @Nullable ByteSlice value) {
         IndexDescriptor index = Check.present(open.remove(key), "the key was looked for");
         if (value == null) {
             known.put(key, null);
@@ -212,7 +214,10 @@ public final class UpsertOperator extends ChangeOperator {
         rowKeys.removeAll(knownRows.keySet());
         rowKeys.removeIf(written::contains);
         rowKeys.removeIf(frame().run()::isWritten);
-        lock(List.copyOf(rowKeys), (key, value) -> keepRow(key, Check.present(value, "an index entry stands for a row")));
+        lock(
+                List.copyOf(rowKeys),
+                (key, value) ->
+                        keepRow(key, Check.present(value, "an index entry stands for a row")));
     }
 
     private void lock(List<ByteSlice> keys, BiConsumer<ByteSlice, @Nullable ByteSlice> values) {

@@ -1,7 +1,5 @@
 package io.quorate.sql.exec.join;
 
-import io.quorate.sql.type.ValueSize;
-import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
@@ -13,9 +11,11 @@ import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.exec.runtime.RowArrays;
 import io.quorate.sql.exec.scan.IndexReader;
 import io.quorate.sql.exec.scan.KeyRanges;
+import io.quorate.sql.exec.scan.KeyReader;
 import io.quorate.sql.exec.scan.TableScanOperator;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -215,7 +215,7 @@ public final class LookupJoinOperator implements Operator {
         ranges = rows.isEmpty() ? Math.max(1, ranges / 4) : Math.min(RANGES_MAX, 2 * ranges);
         for (int i = 0; i < batch.size(); i++) {
             List<Match> matches = new ArrayList<>();
- boolean areFew = true;
+            boolean areFew = true;
             for (KeyRange range : rangesOf.get(i)) {
                 List<Match> some = rows.get(range.start());
                 areFew &= some != null;
@@ -226,7 +226,8 @@ public final class LookupJoinOperator implements Operator {
     }
 
     /// The rows of the table by the beginnings of the ranges that led to them; nothing for a range of many or wide rows.
-    private Map<ByteSlice, List<Match>> rows(List<ByteSlice> starts, List<@Nullable List<KeyValue>> found) {
+    private Map<ByteSlice, List<Match>> rows(
+            List<ByteSlice> starts, List<@Nullable List<KeyValue>> found) {
         List<KeyValue> all = new ArrayList<>();
         found.forEach(some -> all.addAll(some == null ? List.of() : some));
         Map<ByteSlice, Match> matches = matchesOf(all);
@@ -234,7 +235,8 @@ public final class LookupJoinOperator implements Operator {
         for (int i = 0; matches != null && i < starts.size(); i++) {
             List<KeyValue> entries = found.get(i);
             if (entries != null) {
-                rows.put(starts.get(i), pick(matches, entries.stream().map(KeyValue::key).toList()));
+                rows.put(
+                        starts.get(i), pick(matches, entries.stream().map(KeyValue::key).toList()));
             }
         }
         return rows;
@@ -244,7 +246,8 @@ public final class LookupJoinOperator implements Operator {
         List<List<ByteSlice>> keysOf = new ArrayList<>(batch.size());
         Set<ByteSlice> wanted = new LinkedHashSet<>();
         for (long bytes = 0; keysOf.size() < batch.size() && bytes < BATCH_BYTES_MAX; ) {
-            List<ByteSlice> keys = KeyRanges.points(table, node.access(), frame, batch.get(keysOf.size()));
+            List<ByteSlice> keys =
+                    KeyRanges.points(table, node.access(), frame, batch.get(keysOf.size()));
             keysOf.add(node.access().reverse() ? keys.reversed() : keys);
             for (ByteSlice key : keys) {
                 wanted.add(key);
@@ -286,8 +289,10 @@ public final class LookupJoinOperator implements Operator {
             return matches;
         }
         List<ByteSlice> rowKeys = new ArrayList<>(entries.size());
-        entries.forEach(entry -> rowKeys.add(table.rowKeyOf(node.access().index(), entry.key(), entry.value())));
-        Map<ByteSlice, ByteSlice> values = KeyReader.tryRead(frame.context().transaction(), rowKeys);
+        entries.forEach(entry ->
+                rowKeys.add(table.rowKeyOf(node.access().index(), entry.key(), entry.value())));
+        Map<ByteSlice, ByteSlice> values =
+                KeyReader.tryRead(frame.context().transaction(), rowKeys);
         if (values == null) {
             return null;
         }
@@ -312,7 +317,8 @@ public final class LookupJoinOperator implements Operator {
     }
 
     private Match match(KeyValue stored) {
-        return new Match(stored, stored.value().length() <= DECODED_BYTES_MAX ? decode(stored) : null);
+        return new Match(
+                stored, stored.value().length() <= DECODED_BYTES_MAX ? decode(stored) : null);
     }
 
     private @Nullable Object[] decode(KeyValue found) {

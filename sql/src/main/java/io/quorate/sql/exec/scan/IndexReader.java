@@ -1,9 +1,7 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RegionReply.KeyValue;
-import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.plan.IndexAccess;
 import io.quorate.sql.row.TableRows;
@@ -12,7 +10,6 @@ import io.quorate.txn.api.Transaction.RowCursor;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the rows that an index leads to, for one row of values at a time: single keys together,

@@ -1,8 +1,8 @@
 package io.quorate.sql.exec.scan;
 
 import io.quorate.common.bytes.ByteSlice;
-import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.common.env.Cancellation;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,8 @@ public final class KeyReader {
         batch = Map.of();
         while (true) {
             int count = Math.min(batchKeys, keys.size() - position);
-            Map<ByteSlice, ByteSlice> values = tryRead(transaction, keys.subList(position, position + count));
+            Map<ByteSlice, ByteSlice> values =
+                    tryRead(transaction, keys.subList(position, position + count));
             if (values != null) {
                 batch = values;
                 batchEnd = position + count;
@@ -74,7 +75,8 @@ public final class KeyReader {
     }
 
     /// The keys that have a value, with it. Null if there are several, and their values are too large for one batch.
-    public static @Nullable Map<ByteSlice, ByteSlice> tryRead(Transaction transaction, List<ByteSlice> keys) {
+    public static @Nullable Map<ByteSlice, ByteSlice> tryRead(
+            Transaction transaction, List<ByteSlice> keys) {
         if (keys.size() > 1) {
             return transaction.tryGetAll(keys, BATCH_BYTES_MAX);
         }

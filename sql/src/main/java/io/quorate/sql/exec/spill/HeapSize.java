@@ -11,9 +11,7 @@ import io.quorate.sql.type.network.Inet;
 import io.quorate.sql.type.numeric.Numeric;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
-import java.math.BigDecimal;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.quorate.sql.exec.spill;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.type.ValueSize;
-import io.quorate.common.check.Check;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +114,8 @@ public final class Sorter implements AutoCloseable {
     private void mergeEqual() {
         while (true) {
             int equal = 1;
-            while (equal < runs.size() && runs.get(runs.size() - 1 - equal).level() == runs.getLast().level()) {
+            while (equal < runs.size()
+                    && runs.get(runs.size() - 1 - equal).level() == runs.getLast().level()) {
                 equal++;
             }
             if (equal < 2 || hasRoomBeside(equal)) {
@@ -127,7 +128,8 @@ public final class Sorter implements AutoCloseable {
     /// Whether one more run can be merged together with the last ones.
     private boolean hasRoomBeside(int count) {
         return count < account.workspace().runsMax()
-                && headBytes(runs.subList(runs.size() - count, runs.size())) < account.workspace().mergeBytesMax();
+                && headBytes(runs.subList(runs.size() - count, runs.size()))
+                        < account.workspace().mergeBytesMax();
     }
 
     private static long headBytes(List<Run> some) {

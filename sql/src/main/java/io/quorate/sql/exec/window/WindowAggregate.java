@@ -1,7 +1,7 @@
 package io.quorate.sql.exec.window;
 
-import io.quorate.common.memory.StatementMemory;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.function.Accumulator;
 import io.quorate.sql.function.ResolvedAggregate;

@@ -1,6 +1,5 @@
 package io.quorate.sql.type.encoding;
 
-import io.quorate.sql.type.ValueSize;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
@@ -15,6 +14,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.Typmods;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.numeric.Numeric;

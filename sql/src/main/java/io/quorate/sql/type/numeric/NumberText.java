@@ -1,12 +1,10 @@
 package io.quorate.sql.type.numeric;
 
-import io.quorate.sql.decimal.Decimals;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeErrors;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.quorate.sql.type.numeric;
 
-import io.quorate.sql.type.ValueSize;
-import io.quorate.sql.decimal.Decimals;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeErrors;
+import io.quorate.sql.type.ValueSize;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;

@@ -15,6 +15,7 @@ final class RawClient implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
+    private boolean hasFailed;
 
     /// Connects and sends nothing.
     RawClient(int port) throws IOException {
@@ -23,6 +24,16 @@ final class RawClient implements AutoCloseable {
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    }
+
+    /// How long a read waits.
+    void setTimeout(int millis) throws IOException {
+        socket.setSoTimeout(millis);
+    }
+
+    /// Whether the last answer had an error.
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     String start() throws IOException {
@@ -120,10 +131,12 @@ final class RawClient implements AutoCloseable {
     /// size if it is long), or else "ok".
     String answer() throws IOException {
         String answer = "ok";
+        hasFailed = false;
         while (true) {
             int type = in.readByte();
             int length = in.readInt() - 4;
             if (type == 'E') {
+                hasFailed = true;
                 String error = new String(in.readNBytes(length), UTF_8);
                 answer = error.substring(error.indexOf("\0C") + 2).replaceAll("\0.?", " ");
                 if (error.startsWith("SFATAL")) {
