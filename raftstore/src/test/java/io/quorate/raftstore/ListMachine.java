@@ -21,6 +21,7 @@ final class ListMachine implements StateMachine {
     private final TreeMap<Integer, Promise<Integer>> waiting = new TreeMap<>();
     private final Mailbox<Role> roles;
     private final boolean keepsState;
+    volatile Runnable beforeApply = () -> {};
     private long appliedIndex;
     private long appliedTerm;
     private long leadingTerm;
@@ -58,6 +59,7 @@ final class ListMachine implements StateMachine {
 
     @Override
     public List<Object> apply(List<CommittedEntry> entries) {
+        beforeApply.run();
         lock.lock();
         try {
             List<Object> results = new ArrayList<>();

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -128,6 +129,18 @@ class RaftStoreTest {
                 assertThat(leader.machine().applied()).endsWith("v" + i);
             }
         }
+    }
+
+    /// A read without a timestamp could otherwise see half of an entry.
+    @Test
+    void aLeaderIsNotReadableWhileItAppliesAnEntry() {
+        StoreCluster cluster = cluster(false).startAll();
+        Node leader = cluster.awaitLeader();
+        AtomicInteger readable = new AtomicInteger();
+        leader.machine().beforeApply =
+                () -> readable.addAndGet(leader.group().isReadable() ? 1 : 0);
+        proposeFromManyThreads(cluster, 1, 200);
+        assertThat(readable).hasValue(0);
     }
 
     @Test

@@ -27,6 +27,10 @@ public final class GroupHandle implements LocalGroup {
     private final GroupFeed changes;
     private final GroupFeed requests;
     private volatile GroupStatus status;
+
+    /// Ahead of the status during a round of the loop.
+    private volatile long applyingIndex;
+
     private volatile @Nullable Lease lease;
     private volatile @Nullable TransferRequest transferRequest;
     private final LongAdder reads = new LongAdder();
@@ -77,12 +81,14 @@ public final class GroupHandle implements LocalGroup {
 
     /// The clock is read after the question came up, so that it does not matter how long this thread
     /// stands still afterwards: what is read then holds everything that was committed at that moment.
-    /// Followers may have been told of a commit that is not applied here yet, hence the second half.
+    /// Followers may have been told of a commit that is not applied here yet, and the applier may be in the middle
+    /// of an entry, hence the second half.
     @Override
     public boolean isReadable() {
         reads.increment();
         requests.mark(id());
-        return holdsLease() && replica.appliedIndex() >= status.commitIndex();
+        return holdsLease()
+                && replica.appliedIndex() >= Math.max(status.commitIndex(), applyingIndex);
     }
 
     @Override
@@ -154,6 +160,11 @@ public final class GroupHandle implements LocalGroup {
     @Override
     public GroupStatus status() {
         return status;
+    }
+
+    /// For the loop, before the applier gets entries up to this index.
+    void applying(long index) {
+        applyingIndex = index;
     }
 
     /// For the loop, before anything of its round leaves the store.

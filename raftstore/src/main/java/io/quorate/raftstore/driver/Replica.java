@@ -787,6 +787,7 @@ public final class Replica implements Comparable<Replica> {
         }
         boolean more = committed.getLast().index() < raft.commitIndex();
         Applier.Work.Apply work = new Applier.Work.Apply(this, entries, promises, more || changed);
+        handle.applying(committed.getLast().index());
         if (ownTerm || work.awaited()) {
             applier.post(work);
         } else {
