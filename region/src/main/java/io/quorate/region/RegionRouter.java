@@ -191,7 +191,7 @@ public final class RegionRouter implements RegionClient {
         } while (retries.pause());
         Cancellation.check();
         throw new QuorateException(
-                        ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of key " + key)
+                        ErrorCode.CANNOT_CONNECT_NOW, "no node knows the region of a key")
                 .withHint("Check that most nodes are running and reach each other, then retry.");
     }
 
@@ -366,8 +366,8 @@ public final class RegionRouter implements RegionClient {
             if (bringsData && !mayHaveRun && retries.spentNanos() > HAND_OVER_NANOS) {
                 throw new QuorateException(
                                 ErrorCode.DISK_FULL,
-                                "no room on the disk of %s, which leads the region of key %s"
-                                        .formatted(target, key))
+                                "no room on the disk of %s, which leads the region"
+                                        .formatted(target))
                         .withDetail("Regions led there are read-only until there is room.")
                         .withHint("Make room on that disk, then try again.");
             }

@@ -849,8 +849,8 @@ final class PercolatorTransaction implements Transaction {
     private QuorateException errorOf(AbortReason reason) {
         boolean rerun = options.autocommit();
         return switch (reason) {
-            case AbortReason.Conflict(ByteSlice key) -> Conflicts.newerRow(key, rerun);
-            case AbortReason.ReadChanged(ByteSlice key) -> Conflicts.readChanged(key, rerun);
+            case AbortReason.Conflict _ -> Conflicts.newerRow(rerun);
+            case AbortReason.ReadChanged _ -> Conflicts.readChanged(rerun);
             case AbortReason.Exists(ByteSlice key) -> duplicateOf(key);
             case AbortReason.RolledBack(String why) -> Conflicts.rolledBack(why, rerun);
             case AbortReason.SchemaChanged() ->
@@ -868,7 +868,7 @@ final class PercolatorTransaction implements Transaction {
     /// That the key exists is a read. If a SERIALIZABLE transaction has seen it absent, no serial order has both answers.
     private QuorateException duplicateOf(ByteSlice key) {
         if (reads != null && reads.contains(key) && reader().get(key) == null) {
-            return Conflicts.readChanged(key, options.autocommit());
+            return Conflicts.readChanged(options.autocommit());
         }
         countAsRead(key);
         return Check.present(buffer.duplicateOf(key), "only an inserted key must not exist");

@@ -29,6 +29,7 @@ import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.PessimisticLocker;
 import io.quorate.txn.read.VersionReader;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +150,13 @@ public final class Transactions implements TransactionManager {
 
     @Override
     public Outcome outcome(String token) {
+        return outcome(token, _ -> false);
+    }
+
+    @Override
+    public Outcome outcome(String token, Predicate<Timestamp> isRunning) {
         OutcomeToken asked = OutcomeToken.parse(token, services.oracle().next());
-        return services.resolver().outcome(asked.primary(), asked.start());
+        return services.resolver()
+                .outcome(asked.primary(), asked.start(), () -> isRunning.test(asked.start()));
     }
 }

@@ -60,7 +60,6 @@ class LockResolutionTest {
         }
     }
 
-    /// The model's regions settle up to 40 locks at a time.
     @Test
     void aReaderSettlesAllLocksOfATransactionTogether() {
         try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
@@ -78,7 +77,7 @@ class LockResolutionTest {
             AtomicInteger settlements = countSettlements(cluster, 0);
             assertThat(cluster.read(2, List.copyOf(rows.keySet()))).isEqualTo(rows);
             assertThat(cluster.store().locks()).isEmpty();
-            assertThat(settlements).hasValue(3);
+            assertThat(settlements).hasValue(2);
         }
     }
 
@@ -121,9 +120,9 @@ class LockResolutionTest {
                                             && !commit.keys().contains(PRIMARY));
             assertThat(committed.isDone()).isTrue();
             assertThat(cluster.store().locks()).hasSize(70);
-            Map<String, String> rows = Map.of("m20", "2", "m22", "2", "m24", "2");
+            Map<String, String> rows = Map.of("m20", "2", "m22", "2", "m99", "2");
             assertThat(start(cluster, 2, rows, _ -> false).isDone()).isTrue();
-            assertThat(cluster.store().locks()).hasSize(70 - 4);
+            assertThat(cluster.store().locks()).hasSize(70 - 2);
         }
     }
 

@@ -239,7 +239,19 @@ public sealed interface RegionRequest {
             Timestamp now,
             boolean rollbackIfMissing,
             boolean resolvingPessimistic)
-            implements RegionRequest {}
+            implements RegionRequest {
+        /// From the coordinator of a validating transaction that was pushed: later readers are to wait instead. A leader
+        /// of cluster version 2 only tells the status.
+        public static CheckTxnStatus pinning(
+                RegionHeader header, ByteSlice primary, Timestamp start) {
+            return new CheckTxnStatus(
+                    header, primary, start, Timestamp.ZERO, Timestamp.ZERO, false, false);
+        }
+
+        public boolean pins() {
+            return now.equals(Timestamp.ZERO) && caller.equals(Timestamp.ZERO);
+        }
+    }
 
     /// Asks whether keys of an async commit are prewritten. Answered by [RegionReply.Status]: *live* with the highest
     /// minimum commit timestamp if all are; *committed* or *rolled back* by a record; else *missing*, and the

@@ -17,7 +17,7 @@ public sealed interface TxnStatus {
     /// For ever, by a record.
     record RolledBack() implements TxnStatus {}
 
-    /// The primary's pessimistic lock ran out, or is missing, while a pessimistic lock was being resolved: it is gone
+    /// The primary's pessimistic lock is missing while a pessimistic lock was being resolved: it is gone
     /// without a record, and nothing of the transaction was prewritten there.
     record PessimisticLockGone() implements TxnStatus {}
 

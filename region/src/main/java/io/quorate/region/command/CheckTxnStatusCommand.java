@@ -12,13 +12,18 @@ import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.Version;
 import io.quorate.tso.api.Timestamp;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Someone met a lock and asks its primary what became of the transaction. The answer may make
 /// itself true: a transaction that was silent too long, or that never reached its primary, is rolled
 /// back by a protected record; one that goes on is pushed so that it commits after the asker's read.
 ///
-/// An async commit lock is neither pushed nor rolled back here: the transaction's other keys decide.
+/// An async commit lock is neither pushed nor rolled back here: the transaction's other keys decide. A
+/// [pinned][LockRecord#isPinned] lock is not pushed.
 public final class CheckTxnStatusCommand implements WriteCommand {
+    private static final Logger log = LoggerFactory.getLogger(CheckTxnStatusCommand.class);
+
     private final CheckTxnStatus request;
 
     public CheckTxnStatusCommand(CheckTxnStatus request) {
@@ -73,12 +78,17 @@ public final class CheckTxnStatusCommand implements WriteCommand {
         if (lock.protocol() == CommitProtocol.ASYNC) {
             return new TxnStatus.Async(lock.info(request.primary()), lock.secondaries());
         }
+        if (request.pins()) {
+            LockRecord pinned = lock.pinned();
+            writes.changeLock(locks, pinned);
+            return live(pinned);
+        }
         if (lock.isExpired(request.now())) {
             return expired(writes, locks, lock);
         }
         Timestamp pushed = new Timestamp(request.caller().value() + 1);
-        boolean wantsPush = !request.caller().equals(Timestamp.MAX);
-        if (!wantsPush || !pushed.isAfter(lock.minCommit())) {
+        boolean mayPush = !request.caller().equals(Timestamp.MAX) && !lock.isPinned();
+        if (!mayPush || !pushed.isAfter(lock.minCommit())) {
             return live(lock);
         }
         LockRecord after = lock.withMinCommit(pushed);
@@ -88,11 +98,13 @@ public final class CheckTxnStatusCommand implements WriteCommand {
         return live(after);
     }
 
+    /// A pessimistic lock leaves a record too, so that its holder cannot commit as if it had had the row all along.
     private TxnStatus expired(TxnWrites writes, KeyLocks locks, LockRecord lock) {
-        if (lock.isPessimistic() && request.resolvingPessimistic()) {
-            writes.dropPessimisticLock(locks, lock);
-            return new TxnStatus.PessimisticLockGone();
-        }
+        log.warn(
+                "lock expired, rolling its transaction back start={} primary={} ttlMillis={}",
+                lock.start(),
+                request.primary(),
+                lock.ttlMillis());
         return rollback(writes, locks);
     }
 

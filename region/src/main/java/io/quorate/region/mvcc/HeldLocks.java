@@ -43,6 +43,10 @@ public final class HeldLocks {
         return shutUntilNanos - clock.getAsLong() <= 0 && locks.size() + keys <= KEYS_MAX;
     }
 
+    public int keyCount() {
+        return locks.size();
+    }
+
     public List<LockRecord> get(ByteSlice key) {
         return locks.getOrDefault(key, List.of());
     }

@@ -85,6 +85,19 @@ public record LockRecord(
         return now.millis() - start.millis() >= ttlMillis;
     }
 
+    /// Whether readers wait for the transaction instead of pushing it, which would make it validate its reads again.
+    /// Pushes leave an odd `minCommit`, so an even one above the initial value marks that.
+    public boolean isPinned() {
+        return protocol == CommitProtocol.VALIDATED
+                && minCommit.value() % 2 == 0
+                && minCommit.value() > forUpdate.value() + 1;
+    }
+
+    /// For a lock that was pushed. The oracle's next timestamp is still not below `minCommit`.
+    public LockRecord pinned() {
+        return withMinCommit(new Timestamp((minCommit.value() + 1) & ~1L));
+    }
+
     public LockRecord withMinCommit(Timestamp newMinCommit) {
         return with(ttlMillis, newMinCommit, mode);
     }

@@ -585,7 +585,14 @@ public final class RegionReplica {
                             .start("sync-" + machine.descriptor().id(), () -> sync(reign));
                 }
                 case Role.Follower follower -> {
+                    Leadership.Reign ended = leadership.current();
                     leadership.end();
+                    if (ended != null && ended.held().keyCount() > 0) {
+                        log.warn(
+                                "row locks lost with the leadership region={} keys={}",
+                                machine.descriptor().id(),
+                                ended.held().keyCount());
+                    }
                     waiters.rerouteAll(new RegionError.NotLeader(follower.leader()));
                 }
             }

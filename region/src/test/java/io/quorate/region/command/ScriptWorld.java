@@ -221,7 +221,11 @@ final class ScriptWorld {
                         line.number("ttl", 3000),
                         line.has("one_phase"),
                         line.time("max_commit", Timestamp.MAX),
-                        line.has("async") ? CommitProtocol.ASYNC : CommitProtocol.TWO_PHASE,
+                        line.has("async")
+                                ? CommitProtocol.ASYNC
+                                : line.has("validated")
+                                        ? CommitProtocol.VALIDATED
+                                        : CommitProtocol.TWO_PHASE,
                         line.has("keys") ? line.keys() : List.of()),
                 line.time("max_read", Timestamp.ZERO),
                 line.has("ignore_locks"));

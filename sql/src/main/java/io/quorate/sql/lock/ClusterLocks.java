@@ -27,10 +27,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// One node's part in the lock service: the client for its sessions, and the host while it leads the oracle.
 public final class ClusterLocks {
     private static final long CALL_NANOS = 1_000_000_000L;
+
+    /// A node that is silent for so long may lose its row and table locks to others as well.
+    private static final long SILENCE_NANOS = 3_000_000_000L;
+
+    private static final long RETRY_NANOS = 200_000_000L;
 
     /// A waiter asks between two looks at its decision, so it must not wait long.
     private static final long BLOCKERS_NANOS = 200_000_000L;
@@ -94,22 +100,49 @@ public final class ClusterLocks {
         List<LockListing.Lock> locks = new ArrayList<>();
         List<LockListing.Running> transactions = new ArrayList<>();
         for (NodeId node : meta.nodes()) {
-            CallResult<LockListing> result =
-                    node.equals(env.node())
-                            ? new CallResult.Answered<>(listHere())
-                            : env.network()
-                                    .call(
-                                            node,
-                                            LockWire.LIST,
-                                            new LockWire.ListLocks(),
-                                            CALL_NANOS);
-            Cancellation.check();
-            if (result instanceof CallResult.Answered<LockListing>(LockListing listing)) {
+            LockListing listing = listOn(node);
+            if (listing != null) {
                 locks.addAll(listing.locks());
                 transactions.addAll(listing.transactions());
             }
         }
         return new LockListing(locks, transactions);
+    }
+
+    /// Whether a session of any node runs the transaction. Waits some seconds for nodes that do not answer.
+    public boolean isRunning(Timestamp start) {
+        long began = env.clock().nanos();
+        List<NodeId> open = meta.nodes();
+        while (true) {
+            List<NodeId> silent = new ArrayList<>();
+            for (NodeId node : open) {
+                LockListing listing = listOn(node);
+                if (listing == null) {
+                    silent.add(node);
+                } else if (listing.transactions().stream()
+                        .anyMatch(each -> each.start().equals(start))) {
+                    return true;
+                }
+            }
+            if (silent.isEmpty() || env.clock().nanos() - began >= SILENCE_NANOS) {
+                return false;
+            }
+            Cancellation.sleep(env, RETRY_NANOS);
+            open = silent;
+        }
+    }
+
+    /// Null if the node does not answer.
+    private @Nullable LockListing listOn(NodeId node) {
+        CallResult<LockListing> result =
+                node.equals(env.node())
+                        ? new CallResult.Answered<>(listHere())
+                        : env.network()
+                                .call(node, LockWire.LIST, new LockWire.ListLocks(), CALL_NANOS);
+        Cancellation.check();
+        return result instanceof CallResult.Answered<LockListing>(LockListing listing)
+                ? listing
+                : null;
     }
 
     /// The sessions that a session waits for, whatever the lock, in ascending order.

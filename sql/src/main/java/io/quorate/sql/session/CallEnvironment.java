@@ -379,7 +379,7 @@ final class CallEnvironment implements CallContext, CatalogLookup {
 
     /// What became of a transaction whose commit ended in 08007.
     private String outcomeOf(String token) {
-        return switch (services.transactions().outcome(token)) {
+        return switch (services.transactions().outcome(token, services.locks()::isRunning)) {
             case COMMITTED -> "committed";
             case ABORTED -> "aborted";
             case IN_PROGRESS -> "in progress";

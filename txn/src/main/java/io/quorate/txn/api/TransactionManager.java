@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.tso.api.Timestamp;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Begins transactions on this node.
@@ -63,6 +64,13 @@ public interface TransactionManager {
     /// What became of a transaction whose commit had an unknown outcome, by the token in the error's
     /// detail. Decides it if it is still open and its time ran out.
     Outcome outcome(String token);
+
+    /// For a token that a client may have made up: a transaction that still runs is left alone.
+    ///
+    /// @param isRunning by the start timestamp; asked only while the outcome is open
+    default Outcome outcome(String token, Predicate<Timestamp> isRunning) {
+        return outcome(token);
+    }
 
     enum Outcome {
         COMMITTED,

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Requests to regions as a coordinator makes them.
 public final class RegionCalls {
@@ -38,6 +40,8 @@ public final class RegionCalls {
     private static final int BATCH_KEYS_MAX = 4_096;
     private static final long BACKOFF_FIRST_NANOS = 2_000_000;
     private static final long BACKOFF_MAX_NANOS = 200_000_000;
+
+    private static final Logger log = LoggerFactory.getLogger(RegionCalls.class);
 
     private final Env env;
     private final RegionClient client;
@@ -173,14 +177,14 @@ public final class RegionCalls {
         return first;
     }
 
-    /// The error for a region that does not answer, or was not waited for.
+    /// The error for a region that does not answer, or was not waited for. The key goes to the log only: the client may
+    /// lack the right to read it.
     public static QuorateException unavailable(@Nullable ByteSlice key, String why) {
         if (Cancellation.isWanted()) {
             return Cancellation.error();
         }
-        return new QuorateException(
-                        ErrorCode.CANNOT_CONNECT_NOW,
-                        "the region of key " + key + " does not answer")
+        log.info("region does not answer key={} why=\"{}\"", key, why);
+        return new QuorateException(ErrorCode.CANNOT_CONNECT_NOW, "a region does not answer")
                 .withDetail("Last try: " + why + ".")
                 .withHint("A majority of its replicas must be up and connected; then try again.");
     }

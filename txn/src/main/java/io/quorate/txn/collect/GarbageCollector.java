@@ -324,7 +324,7 @@ public final class GarbageCollector implements GarbageCollection {
         Map<Timestamp, Integer> met = new HashMap<>();
         for (LockInfo lock : locks) {
             if (met.merge(lock.start(), 1, Integer::sum) <= 2
-                    && !(resolver.settleForWrite(lock, null) instanceof Settlement.Cleared)) {
+                    && !(resolver.settleInRegion(lock) instanceof Settlement.Cleared)) {
                 return false;
             }
         }

@@ -121,6 +121,7 @@ final class CommitDriver {
                 switch (machine.next()) {
                     case Step.PrewriteAtOnce() -> prewriteAtOnce();
                     case Step.Prewrite() -> prewrite();
+                    case Step.PinPrimary() -> pinPrimary();
                     case Step.DrawTimestamp() -> draw();
                     case Step.Validate(Timestamp commit) -> validate(commit);
                     case Step.CommitPrimary(Timestamp commit) -> commitPrimary(commit);
@@ -288,6 +289,16 @@ final class CommitDriver {
 
     private static AbortReason moreDefinite(@Nullable AbortReason one, AbortReason other) {
         return one == null || one instanceof AbortReason.Unreachable ? other : one;
+    }
+
+    private void pinPrimary() {
+        rounds++;
+        calls.send(
+                plan.primary(),
+                RegionCalls.TIMEOUT_NANOS,
+                header ->
+                        RegionRequest.CheckTxnStatus.pinning(header, plan.primary(), plan.start()));
+        machine.pinSent();
     }
 
     private void draw() {

@@ -19,17 +19,20 @@ import org.jspecify.annotations.Nullable;
 /// Rules:
 /// - The primary's commit is sent only after every mutation was prewritten, at a timestamp drawn after
 ///   that, not before any `minCommit` it was told of, and not after `maxCommit`.
-/// - Reads are validated at the very timestamp of that commit, so again after each push.
+/// - Reads are validated at the very timestamp of that commit, so again after a push. Before that the primary is pinned,
+///   so that there is no second push. Not earlier: a reader must not wait for a transaction that may wait for its locks.
 /// - From the moment a one-phase prewrite or the primary's commit was sent and not answered, or every key of an
 ///   async commit may be prewritten, the transaction may be committed. Then *aborted* is reported only on the word of the primary: its
 ///   rollback record, or the certainty that there is neither lock nor commit.
 /// - A definite answer wins over a missing one, whichever came first.
 public final class CommitMachine {
+    /// More than two take a pin that was lost, or that the primary's leader does not know.
     private static final int VALIDATIONS_MAX = 3;
 
     private enum Phase {
         PREWRITING_AT_ONCE,
         PREWRITING,
+        PINNING,
         DRAWING,
         VALIDATING,
         COMMITTING,
@@ -75,6 +78,9 @@ public final class CommitMachine {
         /// Prewrite all mutations that are not yet.
         record Prewrite() implements Step {}
 
+        /// Have readers wait for the transaction from now on, instead of pushing it.
+        record PinPrimary() implements Step {}
+
         record DrawTimestamp() implements Step {}
 
         record Validate(Timestamp commit) implements Step {}
@@ -92,6 +98,7 @@ public final class CommitMachine {
         return switch (phase) {
             case PREWRITING_AT_ONCE -> new Step.PrewriteAtOnce();
             case PREWRITING -> new Step.Prewrite();
+            case PINNING -> new Step.PinPrimary();
             case DRAWING -> new Step.DrawTimestamp();
             case VALIDATING ->
                     new Step.Validate(Check.present(commit, "reads are validated at a timestamp"));
@@ -212,10 +219,16 @@ public final class CommitMachine {
         minCommit = leastCommit;
         // An unanswered commit at the earlier timestamp is refused as well when it arrives.
         mayBeCommitted = false;
-        phase = Phase.DRAWING;
+        phase = protocol == CommitProtocol.VALIDATED ? Phase.PINNING : Phase.DRAWING;
         if (validations == VALIDATIONS_MAX) {
             refused(new AbortReason.RolledBack("readers kept moving its commit timestamp"));
         }
+    }
+
+    /// The pin was sent. Whatever came of it, the commit of the primary tells.
+    public void pinSent() {
+        Check.that(phase == Phase.PINNING, "pins after a push only");
+        phase = Phase.DRAWING;
     }
 
     /// There is neither lock nor commit on the primary: somebody ended the transaction.

@@ -108,10 +108,7 @@ final class Prewriter {
                                         waitMillis));
         return switch (sent) {
             case SendResult.Answered(Answer answer) ->
-                    judge(
-                            RegionCalls.as(RegionReply.Prewritten.class, answer),
-                            mutations.getLast().key().successor(),
-                            waiting);
+                    judge(RegionCalls.as(RegionReply.Prewritten.class, answer), mutations, waiting);
             case SendResult.Regroup() -> new PrewriteResult.Regroup();
             case SendResult.Unavailable(String why) ->
                     new PrewriteResult.Refused(new AbortReason.Unreachable(why));
@@ -120,7 +117,7 @@ final class Prewriter {
     }
 
     private @Nullable PrewriteResult judge(
-            RegionReply.Prewritten answer, ByteSlice end, Waiting waiting) {
+            RegionReply.Prewritten answer, List<Mutation> mutations, Waiting waiting) {
         return switch (answer.error()) {
             case null ->
                     answer.committedAt() == null
@@ -128,16 +125,17 @@ final class Prewriter {
                             : new PrewriteResult.Committed(answer.committedAt());
             case KeyError.Locked(LockInfo lock) -> {
                 Check.that(!lock.start().equals(plan.start()), "no own lock is in the way");
-                waiting.meet(lock, end);
+                waiting.meet(lock, mutations.stream().map(Mutation::key).toList());
                 yield null;
             }
             case KeyError.WriteConflict(ByteSlice key, _, _) ->
                     new PrewriteResult.Refused(new AbortReason.Conflict(key));
             case KeyError.AlreadyExists(ByteSlice key) ->
                     new PrewriteResult.Refused(new AbortReason.Exists(key));
-            case KeyError.PessimisticLockNotFound(ByteSlice key) ->
+            case KeyError.PessimisticLockNotFound _ ->
                     new PrewriteResult.Refused(
-                            new AbortReason.RolledBack("its lock on key " + key + " was lost"));
+                            new AbortReason.RolledBack(
+                                    "a row lock was lost and another transaction took it"));
             case KeyError.RolledBack _ ->
                     new PrewriteResult.Refused(new AbortReason.RolledBack("its time had run out"));
             case KeyError.TooOld _ ->
@@ -164,10 +162,11 @@ final class Prewriter {
         }
 
         /// Settles the lock, or has the next request wait for it.
-        void meet(LockInfo lock, ByteSlice end) {
+        void meet(LockInfo lock, List<ByteSlice> keys) {
             long nowMillis = plan.start().millis() + plan.ageMillis().getAsLong();
             boolean mayBeOver = resolver.isLeftOver(lock) || wait.suspects(lock, nowMillis);
-            if (!mayBeOver || !(resolver.settleForWrite(lock, end) instanceof Settlement.Cleared)) {
+            if (!mayBeOver
+                    || !(resolver.settleForWrite(lock, keys) instanceof Settlement.Cleared)) {
                 nextMillis = Math.min(wait.nextSliceMillis(lock), limitMillis);
                 limitMillis = Math.min(2 * limitMillis, WAIT_MILLIS_MAX);
             }

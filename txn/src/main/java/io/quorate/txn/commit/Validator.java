@@ -130,7 +130,7 @@ record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
             }
             Settlement settlement =
                     yields
-                            ? resolver.settleForWrite(lock, lock.key().successor())
+                            ? resolver.settleForWrite(lock, List.of(lock.key()))
                             : resolver.settleForRead(lock, commit, false);
             return switch (settlement) {
                 case Settlement.Cleared() -> null;
@@ -142,7 +142,7 @@ record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
                 case Settlement.Held() ->
                         yields
                                 ? new AbortReason.ReadChanged(lock.key())
-                                : pause("a lock is still being prewritten");
+                                : pause("another transaction is still committing");
                 case Settlement.Unreachable(String why) -> pause(why);
             };
         }

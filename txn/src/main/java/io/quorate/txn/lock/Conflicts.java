@@ -1,29 +1,26 @@
 package io.quorate.txn.lock;
 
-import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 
-/// The errors of a transaction that lost to another one.
+/// The errors of a transaction that lost to another one. They name no key: the client may lack the right to read it.
 public final class Conflicts {
     private Conflicts() {}
 
     /// A row has a version newer than the statement's snapshot. `rerun` where running the statement
     /// again on a new snapshot helps.
-    public static QuorateException newerRow(ByteSlice key, boolean rerun) {
+    public static QuorateException newerRow(boolean rerun) {
         return new QuorateException(
                         rerun ? ErrorCode.NEWER_ROW : ErrorCode.SERIALIZATION_FAILURE,
                         "a row was changed by another transaction since it was read")
-                .withDetail("Key " + key + " has a newer version.")
                 .withHint("Run the transaction again.");
     }
 
     /// Something that a SERIALIZABLE transaction read was changed before its commit. `rerun` as above.
-    public static QuorateException readChanged(ByteSlice key, boolean rerun) {
+    public static QuorateException readChanged(boolean rerun) {
         return new QuorateException(
                         rerun ? ErrorCode.NEWER_ROW : ErrorCode.SERIALIZATION_FAILURE,
                         "could not serialize access: another transaction changed what this one read")
-                .withDetail("Key " + key + " was written since the snapshot.")
                 .withHint("Run the transaction again.");
     }
 

@@ -25,14 +25,6 @@ final class DecidedCache {
         default @Nullable Timestamp commit() {
             return null;
         }
-
-        /// Whether a reader sees the same up to `read`, with the transaction or without it.
-        default boolean changesNothingBefore(Timestamp read) {
-            return switch (this) {
-                case Committed(Timestamp at) -> at.isAfter(read);
-                case RolledBack() -> true;
-            };
-        }
     }
 
     @Nullable Decision get(Timestamp start) {

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,8 +50,8 @@ public final class LockResolver {
     /// For so long after a commit its coordinator is taken to be settling the locks himself.
     private static final long COORDINATOR_MILLIS = 10_000;
 
-    /// Pessimistic locks of a dead transaction, at once.
-    private static final int GIVEN_BACK_MAX = 2_048;
+    /// Locks of an ended transaction that a statement settles at once.
+    private static final int SETTLED_MAX = 2_048;
 
     private final RegionCalls calls;
     private final TimestampOracle oracle;
@@ -90,9 +91,19 @@ public final class LockResolver {
     }
 
     /// What became of a transaction; decides it where that is possible. Throws if that cannot be learned.
-    public TransactionManager.Outcome outcome(ByteSlice primary, Timestamp start) {
-        return switch (askPrimary(
-                new Question(primary, start, Timestamp.ZERO, oracle.next(), true, false))) {
+    ///
+    /// @param isRunning whether its coordinator still runs it. Then nothing is changed
+    public TransactionManager.Outcome outcome(
+            ByteSlice primary, Timestamp start, BooleanSupplier isRunning) {
+        // As of its start no lock has expired.
+        Asked asked = askPrimary(new Question(primary, start, Timestamp.ZERO, start, false, false));
+        if (asked instanceof Asked.Live && !isRunning.getAsBoolean()) {
+            asked =
+                    askPrimary(
+                            new Question(
+                                    primary, start, Timestamp.ZERO, oracle.next(), true, false));
+        }
+        return switch (asked) {
             case Asked.Decided(Decision.Committed _) -> TransactionManager.Outcome.COMMITTED;
             case Asked.Decided _, Asked.PessimisticLockGone() -> TransactionManager.Outcome.ABORTED;
             case Asked.Live _ -> TransactionManager.Outcome.IN_PROGRESS;
@@ -110,36 +121,57 @@ public final class LockResolver {
     /// @param mayReadThrough whether the reader can do with knowing that it is committed
     public Settlement settleForRead(LockInfo met, Timestamp read, boolean mayReadThrough) {
         Decision known = decided.get(met.start());
-        return mayReadThrough
-                        && known instanceof Decision.Committed(Timestamp commit)
-                        && !commit.isAfter(read)
-                ? readThrough(met, known, commit, read)
-                : settle(met, read, true, null);
+        if (known == null) {
+            return settle(met, read, List.of(met.key()));
+        }
+        // A second lock of an ended transaction is seldom the last one: there may be a million.
+        if (known instanceof Decision.Committed(Timestamp commit) && !commit.isAfter(read)) {
+            if (read.millis() - commit.millis() >= COORDINATOR_MILLIS) {
+                settleBehind(met, known);
+            }
+            return mayReadThrough
+                    ? new Settlement.ReadThrough(commit)
+                    : carryOut(met, known, keysOf(locksLike(met, null)));
+        }
+        settleBehind(met, known);
+        return new Settlement.PassOver();
     }
 
-    /// For a writer, who can only wait for the lock's transaction to end.
+    /// For a writer, who can only wait for the lock's transaction to end. Its locks on other keys than the writer's stay:
+    /// those between a row and its index entry may be a whole table.
     ///
-    /// @param end up to where its other locks are in his way; null: in the whole region
-    public Settlement settleForWrite(LockInfo met, @Nullable ByteSlice end) {
-        return settle(met, Timestamp.ZERO, false, end);
+    /// @param keys what the writer needs, in order; the lock's key is among them
+    public Settlement settleForWrite(LockInfo met, List<ByteSlice> keys) {
+        List<ByteSlice> rest = keys.subList(keys.indexOf(met.key()), keys.size());
+        Decision known = decided.get(met.start());
+        return known == null ? settle(met, Timestamp.ZERO, rest) : carryOut(met, known, rest);
     }
 
-    private Settlement settle(
-            LockInfo met, Timestamp caller, boolean reading, @Nullable ByteSlice end) {
+    /// For garbage collection: as for a writer, but with the second lock of a transaction all behind it in the region go.
+    public Settlement settleInRegion(LockInfo met) {
         Decision known = decided.get(met.start());
         if (known != null) {
-            // A second lock of a dead transaction is seldom the last one.
-            return reading && known.changesNothingBefore(caller)
-                    ? passOver(met, known)
-                    : carryOutInRegion(met, known, end);
+            return carryOutInRegion(met, known, met.key());
         }
-        return switch (ask(met, caller)) {
-            case Asked.Decided(Decision decision) -> carryOut(met, decision);
+        Asked asked = ask(met, Timestamp.ZERO);
+        return asked instanceof Asked.PessimisticLockGone
+                ? giveBack(met, null)
+                : act(met, asked, Timestamp.ZERO, List.of(met.key()));
+    }
+
+    /// @param read the timestamp of a reader; zero for a writer
+    private Settlement settle(LockInfo met, Timestamp read, List<ByteSlice> keys) {
+        return act(met, ask(met, read), read, keys);
+    }
+
+    private Settlement act(LockInfo met, Asked asked, Timestamp read, List<ByteSlice> keys) {
+        return switch (asked) {
+            case Asked.Decided(Decision decision) -> carryOut(met, decision, keys);
             case Asked.Live(Timestamp minCommit) ->
-                    reading && minCommit.isAfter(caller)
+                    !read.equals(Timestamp.ZERO) && minCommit.isAfter(read)
                             ? new Settlement.PassOver()
                             : new Settlement.Held();
-            case Asked.PessimisticLockGone() -> giveBack(met, end);
+            case Asked.PessimisticLockGone() -> giveBack(met, keys.getLast().successor());
             case Asked.Forgotten() -> new Settlement.Cleared();
             case Asked.Unreachable(String why) -> new Settlement.Unreachable(why);
         };
@@ -239,10 +271,10 @@ public final class LockResolver {
 
     // Carrying out what the primary said.
 
-    private Settlement carryOut(LockInfo met, Decision decision) {
+    private Settlement carryOut(LockInfo met, Decision decision, List<ByteSlice> keys) {
         Delivery delivery =
                 calls.deliver(
-                        List.of(met.key()),
+                        keys,
                         TIMEOUT_NANOS,
                         (header, batch) ->
                                 new RegionRequest.ResolveLock(
@@ -250,12 +282,12 @@ public final class LockResolver {
         return cleared(delivery);
     }
 
-    /// Carries the decision to the met lock and to all others of the transaction behind it in its region,
+    /// Carries the decision to all locks of the transaction from a key to the end of its region,
     /// be they a million: the region finds them itself.
-    private Settlement carryOutInRegion(LockInfo met, Decision decision, @Nullable ByteSlice end) {
-        ByteSlice at = met.key();
+    private Settlement carryOutInRegion(LockInfo met, Decision decision, ByteSlice from) {
+        ByteSlice at = from;
         while (at != null) {
-            KeyRange wanted = new KeyRange(at, end);
+            KeyRange wanted = new KeyRange(at, null);
             KeyRange range = calls.firstRegion(wanted, false).range().intersect(wanted);
             SendResult sent =
                     calls.send(
@@ -287,22 +319,7 @@ public final class LockResolver {
         return new Settlement.Cleared();
     }
 
-    /// A second lock of a committed transaction: there may be a million. Where its coordinator is gone, they
-    /// are settled behind the reader.
-    private Settlement readThrough(
-            LockInfo met, Decision decision, Timestamp commit, Timestamp read) {
-        if (read.millis() - commit.millis() >= COORDINATOR_MILLIS) {
-            settleBehind(met, decision);
-        }
-        return new Settlement.ReadThrough(commit);
-    }
-
-    /// The reader goes on at once, and the locks are settled behind it.
-    private Settlement passOver(LockInfo met, Decision decision) {
-        settleBehind(met, decision);
-        return new Settlement.PassOver();
-    }
-
+    /// Settles all locks of the transaction in the region, while the reader goes on.
     private void settleBehind(LockInfo met, Decision decision) {
         if (beginBehind(met.start())) {
             calls.env()
@@ -311,7 +328,12 @@ public final class LockResolver {
                             "settle-locks",
                             () -> {
                                 try {
-                                    carryOutInRegion(met, decision, null);
+                                    carryOutInRegion(
+                                            met,
+                                            decision,
+                                            calls.firstRegion(new KeyRange(met.key(), null), false)
+                                                    .range()
+                                                    .start());
                                 } catch (QuorateException unreachable) {
                                     log.info("locks left to others", unreachable);
                                 } finally {
@@ -348,7 +370,7 @@ public final class LockResolver {
                 locks.stream().map(LockInfo::forUpdate).reduce(Timestamp.ZERO, Timestamp::max);
         Delivery delivery =
                 calls.deliver(
-                        locks.stream().map(LockInfo::key).toList(),
+                        keysOf(locks),
                         TIMEOUT_NANOS,
                         (header, batch) ->
                                 new RegionRequest.PessimisticRollback(
@@ -370,7 +392,7 @@ public final class LockResolver {
                         TIMEOUT_NANOS,
                         header ->
                                 new RegionRequest.ScanLocks(
-                                        header, range, met.start(), GIVEN_BACK_MAX));
+                                        header, range, met.start(), SETTLED_MAX));
         if (sent instanceof SendResult.Answered(Answer answer)) {
             for (LockInfo lock : RegionCalls.as(RegionReply.Locks.class, answer).locks()) {
                 if (lock.start().equals(met.start()) && lock.primary().equals(met.primary())) {
@@ -379,6 +401,10 @@ public final class LockResolver {
             }
         }
         return locks;
+    }
+
+    private static List<ByteSlice> keysOf(List<LockInfo> locks) {
+        return locks.stream().map(LockInfo::key).toList();
     }
 
     private Settlement cleared(Delivery delivery) {

@@ -119,8 +119,7 @@ public final class LockWait implements AutoCloseable {
 
     static QuorateException notAvailable(LockInfo lock, String why) {
         return new QuorateException(
-                        ErrorCode.LOCK_NOT_AVAILABLE,
-                        "the lock on key " + lock.key() + " could not be had: " + why)
+                        ErrorCode.LOCK_NOT_AVAILABLE, "could not obtain lock on row: " + why)
                 .withDetail("Transaction " + lock.start() + " holds it.");
     }
 

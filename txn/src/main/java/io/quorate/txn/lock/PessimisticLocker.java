@@ -261,7 +261,7 @@ public final class PessimisticLocker {
                         refused(part, error);
                     } else if (keepsTurn(part)
                             && isChanged(RegionCalls.as(RegionReply.Locked.class, answer))) {
-                        throw Conflicts.newerRow(part.keys().getFirst(), true);
+                        throw Conflicts.newerRow(true);
                     }
                 }
                 case SendResult.Regroup() -> {
@@ -290,7 +290,7 @@ public final class PessimisticLocker {
                 case KeyError.WaitTimeout(LockInfo lock) -> blocked(part, lock);
                 case KeyError.WriteConflict(ByteSlice key, _, _) -> {
                     if (request.waitPolicy() != WaitPolicy.SKIP_LOCKED || !request.rerunHelps()) {
-                        throw Conflicts.newerRow(key, request.rerunHelps());
+                        throw Conflicts.newerRow(request.rerunHelps());
                     }
                     // Its writer held it during this statement. Restarting instead
                     // would let busy queue workers starve each other.
@@ -313,8 +313,7 @@ public final class PessimisticLocker {
         private void blocked(Part part, LockInfo lock) {
             Check.that(!lock.start().equals(request.start()), "nobody waits for his own lock");
             if (mayBeOver(lock)
-                    && resolver.settleForWrite(lock, part.keys().getLast().successor())
-                            instanceof Settlement.Cleared) {
+                    && resolver.settleForWrite(lock, part.keys()) instanceof Settlement.Cleared) {
                 open.addFirst(new Part(part.keys(), 0, part.unanswered()));
                 return;
             }

@@ -64,7 +64,7 @@ public final class SnapshotReader {
     private static final long BACKOFF_MAX_NANOS = 100_000_000;
 
     /// A read waits for a lock that can neither be pushed nor settled at most that long. Locks live for
-    /// seconds, so it ends in an error only when a primary's region is out of reach.
+    /// seconds, so it ends in an error only when a primary's region is out of reach, or a validation takes that long.
     private static final long LOCK_PATIENCE_NANOS = 30_000_000_000L;
 
     private final RegionCalls calls;
@@ -509,7 +509,7 @@ public final class SnapshotReader {
             case Settlement.PassOver() -> passOver(met.start());
             case Settlement.ReadThrough(Timestamp commit) ->
                     learn(new CommittedTxn(met.start(), commit));
-            case Settlement.Held() -> waiting.forLock(met, "it is still being prewritten");
+            case Settlement.Held() -> waiting.forLock(met, "it is still committing");
             case Settlement.Unreachable(String why) -> waiting.forLock(met, why);
         }
     }
@@ -577,13 +577,8 @@ public final class SnapshotReader {
             if (calls.env().clock().nanos() - began >= LOCK_PATIENCE_NANOS) {
                 throw new QuorateException(
                                 ErrorCode.CANNOT_CONNECT_NOW,
-                                "the lock on key " + met.key() + " cannot be settled: " + why)
-                        .withDetail(
-                                "Transaction "
-                                        + met.start()
-                                        + " left it; its primary is key "
-                                        + met.primary()
-                                        + ".");
+                                "a row lock cannot be resolved: " + why)
+                        .withDetail("Transaction " + met.start() + " holds it.");
             }
             pause();
         }

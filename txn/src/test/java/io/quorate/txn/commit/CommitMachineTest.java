@@ -60,6 +60,7 @@ class CommitMachineTest {
                 case "drawn" -> machine.drawn(at(words[1]));
                 case "primaryCommitted" -> machine.primaryCommitted();
                 case "commitTooEarly" -> machine.commitTooEarly(at(words[1]));
+                case "pinSent" -> machine.pinSent();
                 case "primaryGone" -> machine.primaryGone();
                 case "commitUnanswered" -> machine.commitUnanswered();
                 case "primaryEnded" -> machine.primaryEnded();

@@ -467,10 +467,6 @@ public final class ModelStore {
             return new TxnStatus.Async(lock.info(request.primary()), lock.secondaries());
         }
         if (lock.expired(request.now())) {
-            if (lock.isPessimistic() && request.resolvingPessimistic()) {
-                state.lock = null;
-                return new TxnStatus.PessimisticLockGone();
-            }
             state.rollBack(request.start(), true);
             return new TxnStatus.RolledBack();
         }

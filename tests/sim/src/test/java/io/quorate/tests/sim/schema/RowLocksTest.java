@@ -3,6 +3,7 @@ package io.quorate.tests.sim.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Promise;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +43,15 @@ class RowLocksTest {
         b.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT * FROM job");
         a.run("COMMIT");
         assertThat(b.query("UPDATE job SET taken = true WHERE id = 1; COMMIT")).isEmpty();
+    }
+
+    @Test
+    void aHolderWhoseLockExpiredCannotCommit() {
+        cluster.machine(1).pause();
+        Promise<String> taker = b.start("SELECT id FROM job WHERE id = 1 FOR UPDATE");
+        assertThat(cluster.within(Duration.ofSeconds(30), taker)).isEqualTo("1");
+        cluster.machine(1).resume();
+        assertThat(a.query("COMMIT")).isEqualTo("ERROR 40001");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
@@ -15,6 +16,7 @@ import io.quorate.sql.QuorateSql;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.Engines;
 import io.quorate.tests.sim.SqlConversation;
+import io.quorate.txn.api.Transaction;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -70,6 +72,23 @@ final class Scenario implements AutoCloseable {
                                                             header, new NodeId(target))));
             world.runFor(Duration.ofSeconds(2));
         }
+    }
+
+    /// The first stored key that has the text in it.
+    ByteSlice keyContaining(String text) {
+        Cluster.Node node = cluster.node(new NodeId(3));
+        return world.call(
+                node.env(),
+                () -> {
+                    Transaction reader = node.transactions().readAt(node.tso().oracle().next());
+                    try (Transaction.RowCursor rows = reader.scan(KeyRange.ALL, false, 0)) {
+                        ByteSlice key = rows.next().key();
+                        while (!key.toString().contains(ByteSlice.utf8(text).toString())) {
+                            key = rows.next().key();
+                        }
+                        return key;
+                    }
+                });
     }
 
     /// The result of statements that must not have to wait for a schema lease to expire.
