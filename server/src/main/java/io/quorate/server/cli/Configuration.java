@@ -2,7 +2,6 @@ package io.quorate.server.cli;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,6 +19,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -146,7 +146,10 @@ final class Configuration implements IParameterPreprocessor {
         }
         for (NodeTuple entry : mapping.getValue()) {
             String place = place(file, entry.getKeyNode());
-            String key = entry.getKeyNode() instanceof ScalarNode word ? word.getValue() : "";
+            String key =
+                    entry.getKeyNode() instanceof ScalarNode word
+                            ? word.getValue().toLowerCase(Locale.ROOT)
+                            : "";
             OptionSpec option = optionOf(key, command, place);
             String value =
                     checked(option, textOf(entry.getValueNode(), place, key), place + ": " + key);
@@ -160,7 +163,7 @@ final class Configuration implements IParameterPreprocessor {
     /// Builds the tree only, so no tag can name a class to instantiate. Null for a file without content.
     private static @Nullable Node parse(Path file) {
         try {
-            return new Yaml().compose(new StringReader(Files.readString(file)));
+            return new Yaml().compose(new StringReader(ConfigurationText.read(file)));
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(
                     "cannot read the configuration "
@@ -219,13 +222,13 @@ final class Configuration implements IParameterPreprocessor {
         if (!(node instanceof ScalarNode scalar)) {
             throw wrong(place, key + " takes no nested lists or mappings");
         }
-        if (scalar.getValue().isEmpty()) {
+        if (scalar.getValue().isEmpty() || scalar.getTag().equals(Tag.NULL)) {
             throw wrong(place, key + " has no value");
         }
         return scalar.getValue();
     }
 
-    /// Checks the type here, where the value's source is still known.
+    /// Checks the type here, where the value's source is still known. No shell has expanded a `~` in these values.
     private static String checked(OptionSpec option, String value, String source) {
         Class<?> type = option.type();
         String expected = null;
@@ -234,7 +237,12 @@ final class Configuration implements IParameterPreprocessor {
         } else if (type == long.class || type == Long.class) {
             expected = value.matches("-?\\d{1,18}") ? null : "a whole number";
         } else if (type == boolean.class || type == Boolean.class) {
-            expected = value.matches("true|false") ? null : "true or false";
+            if (value.matches("(?i)true|yes|on|false|no|off")) {
+                return String.valueOf(value.matches("(?i)true|yes|on"));
+            }
+            expected = "true or false";
+        } else if (type == Path.class && (value.equals("~") || value.startsWith("~/"))) {
+            return System.getProperty("user.home") + value.substring(1);
         }
         if (expected != null) {
             throw new IllegalArgumentException(

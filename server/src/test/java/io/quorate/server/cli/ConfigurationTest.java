@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,6 +71,51 @@ final class ConfigurationTest {
         assertThat(error("data: [[a]]\n")).contains(":1: data takes no nested");
         assertThat(error("data: [a, b]\nnodes: 3: 4\n")).contains("quorate.yaml:2: ");
         assertThat(error("nodes = 3\n")).contains(":1: expected lines of the form key: value");
+    }
+
+    @Test
+    void aFileMeansTheSameAsEditorsSaveIt() throws IOException {
+        String clean = "nodes: 5\nno-http: true\ndata: /d e # where\n";
+        for (byte[] saved :
+                List.of(
+                        ("\ufeff" + clean.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_8),
+                        ("\ufeff" + clean).getBytes(StandardCharsets.UTF_16LE),
+                        clean.getBytes(StandardCharsets.UTF_16),
+                        clean.getBytes(StandardCharsets.UTF_16LE),
+                        clean.replace(": ", ":\u00a0").getBytes(StandardCharsets.UTF_8),
+                        clean.replace("\n", "\u00a0\n").getBytes(StandardCharsets.UTF_8),
+                        clean.replace(": ", ":\t")
+                                .replace(" #", "\t#")
+                                .getBytes(StandardCharsets.UTF_8),
+                        clean.replace("true", "TRUE")
+                                .replace("nodes", "NODES")
+                                .getBytes(StandardCharsets.UTF_8))) {
+            ParseResult start =
+                    start(Files.write(directory.resolve("saved.yaml"), saved).toString());
+            assertThat(start.matchedOptionValue("--nodes", 0)).isEqualTo(5);
+            assertThat(start.matchedOptionValue("--no-http", false)).isTrue();
+            assertThat(start.matchedOptionValue("--data", Path.of(""))).isEqualTo(Path.of("/d e"));
+        }
+    }
+
+    @Test
+    void pathsAreWhatWasMeant() throws IOException {
+        assertThat(start(write("data: ~/x\n")).matchedOptionValue("--data", Path.of("")))
+                .isEqualTo(Path.of(System.getProperty("user.home"), "x"));
+        assertThat(start(write("data: 'null'\n")).matchedOptionValue("--data", Path.of("")))
+                .isEqualTo(Path.of("null"));
+        assertThat(error("data: null\nnodes: x\n")).contains(":1: data has no value");
+        assertThat(error("data: ~\nnodes: x\n")).contains(":1: data has no value");
+        Path latin = directory.resolve("latin.yaml");
+        Files.writeString(latin, "nodes: 3\ndata: é\n", StandardCharsets.ISO_8859_1);
+        assertThat(error(Map.of(), "start", "--config", latin.toString()))
+                .endsWith("latin.yaml:2: this is not UTF-8 text; save the file as UTF-8");
+    }
+
+    private static ParseResult start(String file) {
+        return QuorateCommand.commandLine(Map.of())
+                .parseArgs("start", "--config", file)
+                .subcommand();
     }
 
     @Test
