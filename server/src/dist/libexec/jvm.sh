@@ -34,13 +34,18 @@ configure_jvm() {
   local runtime extra
   runtime="$(find_java java)" || fail "no Java 25 or later found in JAVA_HOME, on the PATH or in the usual" \
     "directories. Install one (Temurin 25, for example) and set JAVA_HOME."
+  if grep -Eq '^JAVA_VERSION="25(\.0\.[012](\.[0-9]+)?)?"' "$runtime/release"; then
+    echo "quorate: warning: Java before 25.0.3 can leave virtual threads parked for ever (JDK-8369227);" \
+      "update $runtime." >&2
+  fi
   jvm=("$runtime/bin/java" -Xss8m -XX:+ExitOnOutOfMemoryError
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     --add-opens=java.base/java.lang=ALL-UNNAMED) # the server and the simulator schedule virtual threads themselves
 
   # A session's loop is compiled early: a virtual thread with an interpreted frame is slow to park and resume. Netty's
-  # sampling for leaks would wrap buffers and record stack traces.
-  jvm+=(-XX:Tier3BackEdgeThreshold=5000 -XX:+UseCompactObjectHeaders -Dio.netty.leakDetection.level=disabled)
+  # sampling for leaks would wrap buffers and record stack traces. Compact object headers stay off: with them, the
+  # compiler of 25.0.3 can corrupt byte arrays (JDK-8380060).
+  jvm+=(-XX:Tier3BackEdgeThreshold=5000 -Dio.netty.leakDetection.level=disabled)
 
   # Huge pages save page faults and TLB misses, in the heap and in RocksDB's memory (with glibc 2.35 or later). The
   # user's tunables come last and win.

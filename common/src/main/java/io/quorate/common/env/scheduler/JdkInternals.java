@@ -29,7 +29,9 @@ final class JdkInternals {
             return new JdkInternals();
         } catch (ReflectiveOperationException | InaccessibleObjectException unavailable) {
             LoggerFactory.getLogger(JdkInternals.class)
-                    .info("using the JVM's thread scheduler reason=\"{}\"", unavailable.toString());
+                    .warn(
+                            "using the JVM's thread scheduler, which is slower; start Java with --add-opens=java.base/java.lang=ALL-UNNAMED reason=\"{}\"",
+                            unavailable.toString());
             return null;
         }
     }

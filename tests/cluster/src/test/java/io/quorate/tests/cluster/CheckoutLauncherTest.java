@@ -49,7 +49,7 @@ final class CheckoutLauncherTest {
 
         jdk = directory.resolve("jdk");
         Files.createDirectories(jdk.resolve("bin"));
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         for (var tool : Map.of("mvn", MAVEN, "java", JAVA, "javac", "").entrySet()) {
             Path script =
                     Files.writeString(
@@ -104,6 +104,15 @@ final class CheckoutLauncherTest {
         Files.createDirectory(checkout.resolve("target"));
         Files.createSymbolicLink(checkout.resolve("target/launcher.lock"), Path.of(deadProcess));
         assertThat(run()).endsWith("runs a\n");
+    }
+
+    @Test
+    void aRuntimeWithAKnownHangIsWarnedOf() throws IOException {
+        assertThat(run()).doesNotContain("warning");
+        for (String version : List.of("25", "25.0.2")) {
+            Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+            assertThat(run()).contains("warning: Java before 25.0.3").endsWith("runs a\n");
+        }
     }
 
     private Path source(String name) {
