@@ -71,6 +71,7 @@ public final class Latency {
                                 : Double.POSITIVE_INFINITY);
         return HistogramSnapshot.builder()
                 .name(name)
+                .help(MetricHelp.of(name))
                 .dataPoint(
                         HistogramDataPointSnapshot.builder()
                                 .classicHistogramBuckets(

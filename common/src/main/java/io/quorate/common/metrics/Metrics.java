@@ -78,6 +78,7 @@ public final class Metrics {
         int end = name.length() - (name.endsWith(COUNTER_SUFFIX) ? COUNTER_SUFFIX.length() : 0);
         return CounterSnapshot.builder()
                 .name(name.substring(0, end))
+                .help(MetricHelp.of(name))
                 .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
                 .build();
     }
@@ -85,6 +86,7 @@ public final class Metrics {
     private static MetricSnapshot gaugeSnapshot(String name, long value) {
         return GaugeSnapshot.builder()
                 .name(name)
+                .help(MetricHelp.of(name))
                 .dataPoint(GaugeDataPointSnapshot.builder().value((double) value).build())
                 .build();
     }

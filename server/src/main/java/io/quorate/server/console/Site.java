@@ -53,7 +53,12 @@ public final class Site implements Function<Request, Response> {
     private Response route(Request request) {
         String path = request.path();
         boolean isApi = path.startsWith("/api/");
-        if (!isApi && !request.method().equals("GET") && !request.method().equals("HEAD")) {
+        // HAProxy checks with OPTIONS unless it is told otherwise.
+        boolean isCheck = path.startsWith("/health/") && request.method().equals("OPTIONS");
+        if (!isApi
+                && !isCheck
+                && !request.method().equals("GET")
+                && !request.method().equals("HEAD")) {
             return Response.text(405, "use GET").with("Allow", "GET, HEAD");
         }
         if (path.equals("/health/live")) {
