@@ -8,6 +8,7 @@ import io.quorate.pgwire.codec.ReplyWriter;
 import io.quorate.pgwire.message.FrontendMessage;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.internal.LoginThrottle;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
@@ -31,6 +32,7 @@ final class Authentication {
     private final ConnectionIo io;
     private final FrontendDecoder decoder;
     private final StartupGate gate;
+    private final LoginThrottle throttle;
     private final ClientTls.Plaintext plaintext;
 
     Authentication(
@@ -40,6 +42,7 @@ final class Authentication {
             ConnectionIo io,
             FrontendDecoder decoder,
             StartupGate gate,
+            LoginThrottle throttle,
             ClientTls.Plaintext plaintext) {
         this.env = env;
         this.engine = engine;
@@ -47,6 +50,7 @@ final class Authentication {
         this.io = io;
         this.decoder = decoder;
         this.gate = gate;
+        this.throttle = throttle;
         this.plaintext = plaintext;
     }
 
@@ -86,7 +90,9 @@ final class Authentication {
         if (last == null) {
             return false;
         }
+        throttle.awaitTurn(channel.remoteAddress(), user);
         String signature = scram.verify(last.data());
+        throttle.record(channel.remoteAddress(), user, signature != null);
         // The password may have been changed during the exchange.
         if (signature == null || !verifier.equals(engine.verifier(user))) {
             // Without the name: people type passwords into the wrong field.

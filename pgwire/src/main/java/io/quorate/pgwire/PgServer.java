@@ -12,6 +12,7 @@ import io.quorate.common.memory.HeapBudget;
 import io.quorate.pgwire.codec.FrontendDecoder;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.internal.LoginThrottle;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
@@ -33,6 +34,7 @@ public final class PgServer implements AutoCloseable {
     private final SqlEngine engine;
     private final HeapBudget heap;
     private final StartupGate gate;
+    private final LoginThrottle throttle;
     private final int socketsMax;
     private final @Nullable ClientTls tls;
     private final CancelKeys cancelKeys = new CancelKeys();
@@ -79,6 +81,7 @@ public final class PgServer implements AutoCloseable {
         ClientLimits limits = engine.limits();
         heap = limits.heap();
         gate = new StartupGate(limits.connectionsMax(), loginTimeout);
+        throttle = new LoginThrottle(env);
         accepted = env.metrics().counter("quorate_pgwire_connections_total");
         env.metrics().gauge("quorate_pgwire_connections_open", connections::size);
         loops = new EventLoops(env.tasks().scheduler());
@@ -157,6 +160,7 @@ public final class PgServer implements AutoCloseable {
                         io,
                         decoder,
                         gate,
+                        throttle,
                         tls == null ? ClientTls.Plaintext.ANY : tls.plaintext());
         PgConnection connection =
                 new PgConnection(env, engine, cancelKeys, io, authentication, () -> faults);

@@ -9,6 +9,7 @@ import io.quorate.server.net.http.Response;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.api.SqlEngine;
+import io.quorate.sql.internal.LoginThrottle;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -43,7 +44,7 @@ public final class ConsoleApi implements Function<Request, Response> {
         }
         try {
             return switch (request.method() + " " + request.path()) {
-                case "POST /api/login" -> logIn(running.sql(), request);
+                case "POST /api/login" -> logIn(running.sql(), running.logins(), request);
                 case "POST /api/logout" -> {
                     logins.remove(tokenOf(request));
                     yield Json.ok(Map.of());
@@ -117,17 +118,26 @@ public final class ConsoleApi implements Function<Request, Response> {
         }
     }
 
-    private Response logIn(SqlEngine engine, Request request) {
+    private Response logIn(SqlEngine engine, LoginThrottle throttle, Request request) {
         String user = Json.field(request, "user");
         String password = Json.field(request, "password");
         if (user == null || password == null) {
             return Response.text(400, "send a JSON object with user and password");
         }
         ScramVerifier verifier = engine.verifier(user);
-        if (verifier != null && (password.isEmpty() || !verifier.matches(password))) {
-            // Without the name: people type passwords into the wrong field.
-            log.warn("console login failed remote={}", request.remote());
-            return unauthorized("the user name or the password is wrong");
+        if (verifier != null) {
+            try {
+                throttle.awaitTurn(request.remote(), user);
+            } catch (QuorateException tooMany) {
+                return Response.text(429, tooMany.message()).with("Retry-After", "5");
+            }
+            boolean isRight = !password.isEmpty() && verifier.matches(password);
+            throttle.record(request.remote(), user, isRight);
+            if (!isRight) {
+                // Without the name: people type passwords into the wrong field.
+                log.warn("console login failed remote={}", request.remote());
+                return unauthorized("the user name or the password is wrong");
+            }
         }
         String database =
                 Objects.requireNonNullElse(Json.field(request, "database"), QuorateSql.DATABASE);

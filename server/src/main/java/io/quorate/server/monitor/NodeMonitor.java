@@ -8,6 +8,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.internal.LoginThrottle;
 import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +27,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final BooleanSupplier servesClients;
     private final CommitProbe probe;
     private final LoadHistory history;
+    private final LoginThrottle logins;
 
     public NodeMonitor(
             Env env,
@@ -39,10 +41,16 @@ public final class NodeMonitor implements AutoCloseable {
         this.servesClients = servesClients;
         probe = new CommitProbe(env, transactions);
         history = new LoadHistory(env);
+        logins = new LoginThrottle(env);
     }
 
     public QuorateSql sql() {
         return sql;
+    }
+
+    /// For the logins of the console.
+    public LoginThrottle logins() {
+        return logins;
     }
 
     /// Why clients should go elsewhere; null if the node accepts them and can commit. Waits at most two seconds.

@@ -1,14 +1,15 @@
 package io.quorate.sql.api;
 
-import com.ongres.saslprep.SASLprep;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.RandomSource;
+import io.quorate.sql.internal.SaslPrep;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -35,7 +36,7 @@ public record ScramVerifier(
     public static ScramVerifier of(String password, RandomSource random) {
         byte[] salt = new byte[SALT_BYTES];
         random.nextSecret(salt);
-        return of(password, ByteSlice.wrap(salt), ITERATIONS);
+        return of(SaslPrep.asPostgres(password), ByteSlice.wrap(salt), ITERATIONS);
     }
 
     private static ScramVerifier of(String password, ByteSlice salt, int iterations) {
@@ -102,7 +103,14 @@ public record ScramVerifier(
         return new ScramVerifier(iterations, salt, decoy.storedKey, decoy.serverKey);
     }
 
+    /// Clients that send a verifier prepare the password as PostgreSQL does or as the standard says.
     public boolean matches(String password) {
+        return Stream.of(SaslPrep.asPostgres(password), SaslPrep.byStandard(password))
+                .distinct()
+                .anyMatch(this::matchesPrepared);
+    }
+
+    private boolean matchesPrepared(String password) {
         return MessageDigest.isEqual(
                 of(password, salt, iterations).storedKey.toByteArray(), storedKey.toByteArray());
     }
@@ -130,7 +138,7 @@ public record ScramVerifier(
     private static byte[] salted(String password, ByteSlice salt, int iterations) {
         PBEKeySpec key =
                 new PBEKeySpec(
-                        normalized(password).toCharArray(),
+                        password.toCharArray(),
                         salt.toByteArray(),
                         iterations,
                         KEY_BYTES * Byte.SIZE);
@@ -140,16 +148,6 @@ public record ScramVerifier(
                     .getEncoded();
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("the runtime lacks PBKDF2", missing);
-        }
-    }
-
-    /// As in PostgreSQL and its clients, a password that SASLprep refuses is used as it is.
-    private static String normalized(String password) {
-        try {
-            String prepared = new SASLprep().prepareStored(password);
-            return prepared.isEmpty() ? password : prepared;
-        } catch (IllegalArgumentException | IndexOutOfBoundsException prohibitedOrEmpty) {
-            return password;
         }
     }
 

@@ -3,7 +3,9 @@ package io.quorate.sql.system.pgcatalog;
 import static io.quorate.sql.catalog.Schema.PG_CATALOG;
 
 import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.api.ScramVerifier;
 import io.quorate.sql.catalog.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor.Attribute;
@@ -29,14 +31,17 @@ public final class RoleFamily {
     public static void register(Contents contents) {
         contents.ofSchema(PG_CATALOG, "pg_roles", (schema, rows) -> roles(schema, rows, true));
         contents.ofSchema(PG_CATALOG, "pg_authid", (schema, rows) -> roles(schema, rows, false));
-        contents.ofSchema(PG_CATALOG, "pg_user", RoleFamily::users);
-        contents.ofSchema(PG_CATALOG, "pg_shadow", RoleFamily::users);
+        contents.ofSchema(PG_CATALOG, "pg_user", (schema, rows) -> users(schema, rows, false));
+        contents.ofSession(
+                PG_CATALOG,
+                "pg_shadow",
+                (context, rows) ->
+                        users(context.privileges(), rows, Principal.of(context).isSuperuser()));
         contents.ofSchema(PG_CATALOG, "pg_group", RoleFamily::groups);
         contents.ofSchema(PG_CATALOG, "pg_auth_members", RoleFamily::members);
         contents.ofSchema(PG_CATALOG, "pg_default_acl", RoleFamily::defaultRights);
     }
 
-    /// No catalog shows a password or its verifier.
     private static void roles(Schema schema, RowSet rows, boolean isView) {
         for (RoleDescriptor role : RoleDirectory.all(schema)) {
             Set<Attribute> is = role.attributes();
@@ -66,14 +71,15 @@ public final class RoleFamily {
                 : TypeText.decode(SqlType.TIMESTAMPTZ, text, SessionFormat.DEFAULT);
     }
 
-    private static void users(Schema schema, RowSet rows) {
+    /// @param showsVerifiers for a superuser, such as a connection pooler that logs its clients in itself
+    private static void users(Schema schema, RowSet rows, boolean showsVerifiers) {
         for (RoleDescriptor role : RoleDirectory.all(schema)) {
             Set<Attribute> is = role.attributes();
             if (is.contains(Attribute.LOGIN)) {
                 rows.row()
                         .set("usename", role.name())
                         .set("usesysid", role.oid())
-                        .set("passwd", HIDDEN)
+                        .set("passwd", showsVerifiers ? verifierOf(role) : HIDDEN)
                         .set("valuntil", until(role))
                         .set("useconfig", config(role.settingsIn(0)))
                         .set("usecreatedb", is.contains(Attribute.CREATEDB))
@@ -82,6 +88,11 @@ public final class RoleFamily {
                         .set("usebypassrls", is.contains(Attribute.BYPASSRLS));
             }
         }
+    }
+
+    private static @Nullable String verifierOf(RoleDescriptor role) {
+        ScramVerifier verifier = role.password();
+        return verifier == null ? null : verifier.text();
     }
 
     private static void groups(Schema schema, RowSet rows) {

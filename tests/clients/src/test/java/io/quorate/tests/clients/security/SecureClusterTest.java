@@ -8,6 +8,7 @@ import io.quorate.server.node.LocalCluster;
 import io.quorate.server.node.NodeFaults;
 import io.quorate.server.security.CertificateAuthority;
 import io.quorate.server.security.NodeCertificates;
+import io.quorate.sql.api.ScramVerifier;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -225,6 +226,20 @@ final class SecureClusterTest {
             }
         }
         assertThat(value(admin, "SELECT count(rolpassword) FROM pg_authid")).isEqualTo("0");
+    }
+
+    @Test
+    void aSuperuserCanLookUpVerifiersForAPooler() throws SQLException {
+        run(
+                admin,
+                "CREATE USER pooled PASSWORD 'p'; CREATE USER reader PASSWORD 'p' IN ROLE pg_read_all_data");
+        String query = "SELECT passwd FROM %s WHERE usename = 'pooled'";
+        assertThat(ScramVerifier.parse(value(admin, query.formatted("pg_shadow"))).matches("p"))
+                .isTrue();
+        assertThat(value(admin, query.formatted("pg_user"))).isEqualTo("********");
+        try (Connection reader = connect(1, "quorate", "reader", "p")) {
+            assertThat(value(reader, query.formatted("pg_shadow"))).isEqualTo("********");
+        }
     }
 
     @Test
