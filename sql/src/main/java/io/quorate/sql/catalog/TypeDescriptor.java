@@ -66,8 +66,8 @@ public sealed interface TypeDescriptor {
     /// @param order the value that rows and keys hold: it never changes, and there is room between two
     ///     for more
     record Label(long oid, long order, String text) {
-        /// Between two labels of a new type.
-        public static final long STEP = 1L << 20;
+        /// Between two labels of a new type. Types from earlier releases have 2^20.
+        public static final long STEP = 1L << 32;
     }
 
     /// `CREATE TYPE … AS (…)`.

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -89,7 +90,9 @@ public final class DdlExecutor {
             TableStatement.CreateTable statement, DdlSession session) {
         refuseUnsupported(statement);
         StorageHints.accept(
-                TableReplicas.others(statement.storage()), statement.tablespace(), session);
+                StorageHints.withoutOids(TableReplicas.others(statement.storage())),
+                statement.tablespace(),
+                session);
         int replicas = TableReplicas.set(statement.storage(), 0, meta);
         if (statement.persistence() == Persistence.UNLOGGED) {
             session.notice("01000", "every table is logged");
@@ -218,8 +221,8 @@ public final class DdlExecutor {
             new PartitionIndexes(indexes, session).attach(statement.name(), attach.index());
             return;
         }
-        if (statement.only()
-                && Relations.find(statement.name(), session) instanceof TableDescriptor table) {
+        Relation original = Relations.find(statement.name(), session);
+        if (statement.only() && original instanceof TableDescriptor table) {
             statement.actions().forEach(action -> OnlyClause.check(action, table, session));
         }
         for (List<AlterAction> step : TableChanges.steps(statement.actions())) {
@@ -227,13 +230,11 @@ public final class DdlExecutor {
                     switch (step.getFirst()) {
                         case AlterAction.RenameTo rename ->
                                 Renames.rename(statement.kind(), statement.name(), rename, session);
-                        case AlterAction.AttachPartition attach
-                                when Relations.find(statement.name(), session) != null -> {
+                        case AlterAction.AttachPartition attach when original != null -> {
                             partitions.attach(attach, statement.name(), session);
                             yield true;
                         }
-                        case AlterAction.DetachPartition detach
-                                when Relations.find(statement.name(), session) != null -> {
+                        case AlterAction.DetachPartition detach when original != null -> {
                             partitions.detach(detach, statement.name(), session);
                             yield true;
                         }
@@ -258,8 +259,8 @@ public final class DdlExecutor {
                                         instanceof TablePart part ->
                                 new PartitionIndexes(indexes, session)
                                                 .dropKey(drop.name().text(), part)
-                                        || alterTable(statement, step, session);
-                        default -> alterTable(statement, step, session);
+                                        || alterTable(statement, step, original, session);
+                        default -> alterTable(statement, step, original, session);
                     };
             if (!found) {
                 if (!statement.ifExists()) {
@@ -274,7 +275,10 @@ public final class DdlExecutor {
     }
 
     private boolean alterTable(
-            TableStatement.AlterTable statement, List<AlterAction> step, DdlSession session) {
+            TableStatement.AlterTable statement,
+            List<AlterAction> step,
+            @Nullable Relation original,
+            DdlSession session) {
         if (statement.kind() != ObjectKind.TABLE
                 && statement.kind() != ObjectKind.MATERIALIZED_VIEW) {
             throw DdlErrors.unsupported(
@@ -284,11 +288,16 @@ public final class DdlExecutor {
         if (table != null && table.query() != null) {
             refuseOfMaterialized(step.getFirst(), table);
         }
-        if (table != null) {
-            session.refusePending(table, "ALTER TABLE");
-            tables.apply(step, table, session);
+        if (table == null || !(original instanceof TableDescriptor before)) {
+            return false;
         }
-        return table != null;
+        // Pending checks know columns and constraints by number.
+        if (!(step.getFirst() instanceof AlterAction.RenameColumn
+                || step.getFirst() instanceof AlterAction.RenameConstraint)) {
+            session.refusePending(table, "ALTER TABLE");
+        }
+        tables.apply(step, table, before, session);
+        return true;
     }
 
     /// The columns of a materialised view are those of its query.

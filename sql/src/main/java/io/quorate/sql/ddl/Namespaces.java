@@ -21,15 +21,34 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.table.TableChanges;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.ObjectStatement.CreateSchema;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.tso.api.ClusterMeta;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// CREATE SCHEMA, its renaming, and what moves from one to another.
-final class Namespaces {
+public final class Namespaces {
     private Namespaces() {}
+
+    /// The statements inside CREATE SCHEMA as they run: sequences, tables, views, indexes, then the rest.
+    public static List<Statement> inCreationOrder(List<Statement> elements) {
+        return elements.stream()
+                .sorted(
+                        Comparator.comparingInt(element ->
+                                switch (element) {
+                                    case ObjectStatement.CreateSequence _ -> 0;
+                                    case TableStatement.CreateTable _ -> 1;
+                                    case ObjectStatement.CreateView _ -> 2;
+                                    case TableStatement.CreateIndex _ -> 3;
+                                    default -> 4;
+                                }))
+                .toList();
+    }
 
     /// The name of the new schema; null where IF NOT EXISTS found one.
     static @Nullable String create(CreateSchema statement, ClusterMeta meta, DdlSession session) {
@@ -199,7 +218,6 @@ final class Namespaces {
     /// Its indexes and the sequences it owns go with it.
     private static void moveTable(TableDescriptor found, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        session.refusePending(found, "ALTER TABLE");
         changes.takeOver(List.of(found));
         TableDescriptor table = TableChanges.current(changes, found);
         Schema locked = changes.open();

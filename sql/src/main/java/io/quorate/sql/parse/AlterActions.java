@@ -311,8 +311,9 @@ final class AlterActions {
             return new AlterAction.SetStorage(grammar.options.parameters(), position);
         }
         if (tokens.accept("without")) {
-            return new AlterAction.Unsupported(
-                    "set without " + tokens.expectAny("oids", "cluster"), position);
+            // No table has oids or is clustered.
+            tokens.expectAny("oids", "cluster");
+            return new AlterAction.ResetStorage(List.of(), position);
         }
         tokens.expect("access");
         tokens.expect("method");

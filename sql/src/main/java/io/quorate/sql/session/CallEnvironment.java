@@ -371,7 +371,8 @@ final class CallEnvironment implements CallContext, CatalogLookup {
                     .call(function, arguments);
         }
         if (RelationSizes.answers(function)) {
-            return new RelationSizes(services.regions(), schema).call(function, arguments);
+            return new RelationSizes(services.regions(), schema, session.principal())
+                    .call(function, arguments);
         }
         return services.catalogFunctions()
                 .call(function, arguments, schema, session.searchPath(), session.format());

@@ -28,6 +28,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DefinitionUpgrade;
+import io.quorate.sql.ddl.Namespaces;
 import io.quorate.sql.ddl.database.CrossDatabaseNames;
 import io.quorate.sql.ddl.database.Databases;
 import io.quorate.sql.ddl.database.Extensions;
@@ -178,7 +179,9 @@ final class SchemaStatements implements JobSession {
 
     /// Runs a DDL statement in the session's transaction. One that restarts sends its notices again.
     <T> T changeSchema(Supplier<T> statement) {
-        return transactions.changeSchema(statement, session::takeNotices);
+        T result = transactions.changeSchema(statement, session::takeNotices);
+        transactions.deferred().removeDropped(changes()::known);
+        return result;
     }
 
     @Override
@@ -375,7 +378,7 @@ final class SchemaStatements implements JobSession {
     private void createElements(ObjectStatement.CreateSchema create, String name) {
         schemaBeingMade = name;
         try {
-            for (Statement element : create.elements()) {
+            for (Statement element : Namespaces.inCreationOrder(create.elements())) {
                 switch (element) {
                     case TableStatement statement -> run(statement);
                     case ObjectStatement statement -> run(statement);

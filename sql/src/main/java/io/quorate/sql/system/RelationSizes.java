@@ -6,9 +6,13 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionStatus;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.RoleDirectory;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.store.DatabaseRanges;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `pg_table_size` and its kin, as [RegionStatus#bytes] counts. Null for an oid that is no relation, and where no
 /// replica of some region answers.
-public record RelationSizes(RegionClient regions, Schema schema) {
+public record RelationSizes(RegionClient regions, Schema schema, Principal reader) {
     private static final Set<String> FUNCTIONS =
             Set.of(
                     "pg_relation_size",
@@ -87,6 +91,9 @@ public record RelationSizes(RegionClient regions, Schema schema) {
                         : catalog.database((Long) nameOrOid);
         if (database == null) {
             return null;
+        }
+        if (!reader.hasPrivilegesOf(RoleDirectory.READ_ALL_STATS)) {
+            reader.require(Right.CONNECT, Securable.of(database));
         }
         List<KeyRange> ranges = new ArrayList<>(DatabaseRanges.of(database.oid()));
         catalog.objects(database.oid())

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of SHOW REGIONS.
@@ -65,7 +66,15 @@ public final class RegionListing {
         }
         KeyText keys = new KeyText(schema.tables(), format);
         List<@Nullable Object[]> rows = new ArrayList<>();
-        found.values().forEach(status -> rows.add(row(status, keys)));
+        // Keys are values of rows, and the reader's privileges cover only this table.
+        Function<@Nullable ByteSlice, @Nullable String> bound =
+                key ->
+                        key != null
+                                        && !key.isEmpty()
+                                        && ranges.stream().anyMatch(range -> range.contains(key))
+                                ? keys.of(key)
+                                : null;
+        found.values().forEach(status -> rows.add(row(status, bound)));
         return rows;
     }
 
@@ -84,15 +93,14 @@ public final class RegionListing {
                 other.requestsPerSecond());
     }
 
-    private static @Nullable Object[] row(RegionStatus status, KeyText keys) {
+    private static @Nullable Object[] row(
+            RegionStatus status, Function<@Nullable ByteSlice, @Nullable String> bound) {
         RegionDescriptor region = status.region();
-        ByteSlice start = region.range().start();
-        ByteSlice end = region.range().end();
         NodeId leader = status.leader();
         return new @Nullable Object[] {
             region.id().value(),
-            start.isEmpty() ? null : keys.of(start),
-            end == null ? null : keys.of(end),
+            bound.apply(region.range().start()),
+            bound.apply(region.range().end()),
             leader == null ? null : (Long) (long) leader.value(),
             SqlArray.of(
                     SqlType.INT4,

@@ -142,16 +142,40 @@ public final class UserTypes {
             return labels.isEmpty() ? Label.STEP : labels.getLast().order() + Label.STEP;
         }
         long above = labels.get(after).order();
-        long below = after == 0 ? above - 2 * Label.STEP : labels.get(after - 1).order();
-        long middle = below + (above - below) / 2;
-        if (middle == below) {
+        if (after == 0) {
+            return above - Label.STEP;
+        }
+        long below = labels.get(after - 1).order();
+        if (above - below < 2) {
             throw new QuorateException(
                             ErrorCode.PROGRAM_LIMIT_EXCEEDED,
                             "there is no room for another label at this place of type "
                                     + type.name())
                     .withHint("Make a new type with all labels and change the columns to it.");
         }
-        return middle;
+        // Halving the gap would exhaust it after 32 labels added in a row. The nth of such a run
+        // takes 1/n² of it,
+        // so that half is left however long the run gets.
+        List<Label> lower = labels.subList(0, after).reversed();
+        List<Label> upper = labels.subList(after, labels.size());
+        boolean ascends = lower.getFirst().oid() > upper.getFirst().oid();
+        long run =
+                ascends ? runLength(lower, upper.getFirst()) : runLength(upper, lower.getFirst());
+        long step = Math.max(1, (above - below) / Math.max(2, run * run));
+        return ascends ? below + step : above - step;
+    }
+
+    /// How many labels were added one after the other towards a gap, since the one across it.
+    ///
+    /// @param side the labels on one side, nearest first
+    private static int runLength(List<Label> side, Label across) {
+        int length = 1;
+        while (length < side.size()
+                && side.get(length).oid() > across.oid()
+                && side.get(length).oid() < side.get(length - 1).oid()) {
+            length++;
+        }
+        return length;
     }
 
     private static Label labelOf(EnumType type, String text) {

@@ -240,7 +240,7 @@ final class ForeignKeys {
         ColumnDescriptor from = table.columns().get(table.positionOf(columnId));
         ColumnDescriptor to = referenced.columns().get(referenced.positionOf(referencedId));
         boolean compatible =
-                from.type().kind() == to.type().kind()
+                from.type().sameTypeAs(to.type())
                         || (from.type().kind().isInteger() && to.type().kind().isInteger())
                         || Casts.find(from.type(), to.type(), CastContext.IMPLICIT) != null;
         if (!compatible) {

@@ -2,18 +2,25 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TableDraft;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.resolve.ObjectNames;
+import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.Parser;
@@ -24,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `LIKE table` between the brackets of CREATE TABLE: the columns of another relation, and of its
+/// `LIKE table` between the brackets of CREATE TABLE: the columns of another relation or a composite type, and of its
 /// other properties those that INCLUDING names. Compression, statistics, storage and generation
 /// expressions are properties that nothing has here.
 public final class LikeClause {
@@ -37,13 +44,40 @@ public final class LikeClause {
         this.schema = schema;
         QualifiedName name = clause.table();
         Relation found = schema.find(ObjectNames.schemaOf(name), name.last(), session.searchPath());
-        if (found == null) {
+        if (found instanceof TablePart part) {
+            source = ListedTable.subtree(schema, part.table(), part.oid()).getFirst().table();
+        } else if (found instanceof TableDescriptor table) {
+            source = ListedTable.subtree(schema, table, table.oid()).getFirst().table();
+        } else if (found != null) {
+            source = found;
+        } else if (UserTypes.find(name, schema, session)
+                instanceof TypeDescriptor.CompositeType type) {
+            session.principal().require(Right.USAGE, Securable.of(type));
+            source = asTable(type);
+        } else {
             throw new QuorateException(
                             ErrorCode.UNDEFINED_TABLE,
                             "relation \"" + String.join(".", name.parts()) + "\" does not exist")
                     .withPosition(name.position());
         }
-        source = found;
+    }
+
+    private static TableDescriptor asTable(TypeDescriptor.CompositeType type) {
+        return new TableDraft(type.relationOid(), type.schema(), type.name())
+                .columns(
+                        type.fields().stream()
+                                .map(field ->
+                                        new ColumnDescriptor(
+                                                field.number(),
+                                                field.name(),
+                                                field.type(),
+                                                false,
+                                                null,
+                                                Identity.NONE,
+                                                null))
+                                .toList())
+                .primary(TableBuilder.hiddenPrimary(1))
+                .build();
     }
 
     private boolean includes(String what) {
@@ -87,14 +121,9 @@ public final class LikeClause {
 
     private void copyColumn(TableDescriptor table, ColumnDescriptor column, TableBuilder builder) {
         ColumnDescriptor copy =
-                new ColumnDescriptor(
-                        0,
-                        column.name(),
-                        column.type(),
-                        column.notNull(),
-                        null,
-                        Identity.NONE,
-                        null);
+                column.generated(ColumnDescriptor.Generation.NONE, null)
+                        .withIdentity(Identity.NONE)
+                        .withMissing(null);
         if (column.identity() != Identity.NONE) {
             if (includes("IDENTITY")) {
                 builder.copiedIdentity(

@@ -2,10 +2,13 @@ package io.quorate.sql.ddl.table;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Option;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +48,51 @@ public final class StorageHints {
     /// Before an option that is about long values only.
     private static final String OF_LONG_VALUES = "toast.";
 
+    /// The values of SET STORAGE and SET COMPRESSION.
+    private static final Set<String> STORAGE_TYPES =
+            Set.of("plain", "external", "extended", "main");
+
+    private static final Set<String> COMPRESSION_METHODS = Set.of("default", "pglz", "lz4");
+
     private StorageHints() {}
+
+    /// The options of CREATE TABLE without `oids = false`, which old dumps have.
+    public static List<Option> withoutOids(List<Option> options) {
+        for (Option option : options) {
+            if (option.name().equals("oids") && option.flag()) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "tables declared WITH OIDS are not supported");
+            }
+        }
+        return options.stream().filter(option -> !option.name().equals("oids")).toList();
+    }
+
+    static void accept(AlterAction.ColumnHint hint, TableDescriptor table, DdlSession session) {
+        ColumnChanges.columnOf(table, hint.column().text());
+        int space = hint.hint().indexOf(' ');
+        String value = hint.hint().substring(space + 1);
+        String error =
+                switch (hint.hint().substring(0, Math.max(space, 0))) {
+                    case "statistics" ->
+                            Integer.parseInt(value) < -1
+                                    ? "statistics target " + value + " is too low"
+                                    : null;
+                    case "storage" ->
+                            STORAGE_TYPES.contains(value.toLowerCase(Locale.ROOT))
+                                    ? null
+                                    : "invalid storage type \"" + value + "\"";
+                    case "compression" ->
+                            COMPRESSION_METHODS.contains(value)
+                                    ? null
+                                    : "invalid compression method \"" + value + "\"";
+                    default -> null;
+                };
+        if (error != null) {
+            throw new QuorateException(ErrorCode.INVALID_PARAMETER_VALUE, error);
+        }
+        session.notice("01000", "\"" + hint.hint() + "\" has no effect");
+    }
 
     public static void accept(List<Option> options, @Nullable Name tablespace, DdlSession session) {
         for (Option option : options) {

@@ -59,6 +59,7 @@ public final class TableBuilder {
     private final List<ColumnDescriptor> columns = new ArrayList<>();
     private final List<SequenceDescriptor> sequences = new ArrayList<>();
     private final List<Key> keys = new ArrayList<>();
+    private final List<Key> copiedKeys = new ArrayList<>();
     private final List<PendingCheck> checks = new ArrayList<>();
     private final List<PendingIndex> plainIndexes = new ArrayList<>();
     private final List<PendingReference> references = new ArrayList<>();
@@ -71,7 +72,27 @@ public final class TableBuilder {
             List<String> columns,
             List<String> included,
             Deferral deferral,
-            int position) {}
+            int position) {
+        boolean isRepeatedBy(Key other) {
+            return !(primary && other.primary)
+                    && columns.equals(other.columns)
+                    && included.equals(other.included)
+                    && deferral == other.deferral;
+        }
+
+        /// One constraint for both. The primary key's name counts first, then the first that was written.
+        Key mergedWith(Key later) {
+            Key kept = later.primary ? later : this;
+            Key gone = later.primary ? this : later;
+            return new Key(
+                    kept.name != null ? kept.name : gone.name,
+                    kept.primary,
+                    columns,
+                    included,
+                    deferral,
+                    kept.position);
+        }
+    }
 
     private record PendingCheck(@Nullable Name name, Expression condition) {}
 
@@ -162,14 +183,7 @@ public final class TableBuilder {
                         .withName(name);
         sequences.add(sequence);
         columns.add(
-                new ColumnDescriptor(
-                        numbered.id(),
-                        column.name(),
-                        column.type(),
-                        true,
-                        nextOf(sequence),
-                        identity,
-                        null));
+                numbered.withNotNull(true).withDefault(nextOf(sequence)).withIdentity(identity));
     }
 
     void copiedCheck(Name name, Expression condition) {
@@ -177,7 +191,7 @@ public final class TableBuilder {
     }
 
     void copiedKey(Key key) {
-        keys.add(key);
+        copiedKeys.add(key);
     }
 
     void copiedIndex(
@@ -242,8 +256,9 @@ public final class TableBuilder {
 
     /// The new table, without its checks, and with its defaults not bound yet.
     public TableDescriptor build() {
+        List<Key> all = Stream.concat(keys.stream(), copiedKeys.stream()).toList();
         Key primaryKey = null;
-        for (Key key : keys) {
+        for (Key key : all) {
             if (key.primary() && primaryKey != null) {
                 throw new QuorateException(
                                 ErrorCode.INVALID_TABLE_DEFINITION,
@@ -261,7 +276,7 @@ public final class TableBuilder {
         IndexDescriptor primary =
                 primaryKey == null ? hiddenPrimary(keyId++) : index(primaryKey, keyId++, columns);
         List<IndexDescriptor> secondary = new ArrayList<>();
-        for (Key key : keys) {
+        for (Key key : all) {
             if (!key.primary()) {
                 secondary.add(index(key, keyId++, columns));
             }
@@ -475,7 +490,7 @@ public final class TableBuilder {
         }
         refuseDeferredPrimary(key);
         StorageHints.accept(key.storage(), key.tablespace(), session);
-        keys.add(
+        add(
                 new Key(
                         key.name(),
                         key.primary(),
@@ -483,6 +498,17 @@ public final class TableBuilder {
                         key.include().stream().map(Name::text).toList(),
                         deferral(key.deferral()),
                         key.position()));
+    }
+
+    /// A key that repeats another of the same statement makes no second index.
+    private void add(Key key) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (keys.get(i).isRepeatedBy(key)) {
+                keys.set(i, keys.get(i).mergedWith(key));
+                return;
+            }
+        }
+        keys.add(key);
     }
 
     static void refuseDeferredPrimary(Constraint.Key key) {

@@ -91,7 +91,13 @@ public final class TableChanges {
     }
 
     /// Carries out one of the [#steps].
-    public void apply(List<AlterAction> step, TableDescriptor table, DdlSession session) {
+    ///
+    /// @param original the table before the statement
+    public void apply(
+            List<AlterAction> step,
+            TableDescriptor table,
+            TableDescriptor original,
+            DdlSession session) {
         AlterAction action = step.getFirst();
         switch (action) {
             case AlterAction.AddColumn add -> addColumn(add, table, session);
@@ -136,14 +142,14 @@ public final class TableChanges {
             case AlterAction.SetTablespace set ->
                     StorageHints.accept(List.of(), set.tablespace(), session);
             case AlterAction.SetLogged _ -> session.notice("01000", "every table is logged");
-            case AlterAction.ColumnHint hint ->
-                    session.notice("01000", "\"" + hint.hint() + "\" has no effect");
+            case AlterAction.ColumnHint hint -> StorageHints.accept(hint, table, session);
             case AlterAction.OwnerTo change ->
                     Ownership.change(table.oid(), change.owner(), session);
             case AlterAction.AlterType _ ->
                     TypeChanges.apply(
                             step.stream().map(AlterAction.AlterType.class::cast).toList(),
                             table,
+                            original,
                             session);
             case AlterAction.DropExpression drop ->
                     IdentityChanges.dropExpression(drop, table, session);

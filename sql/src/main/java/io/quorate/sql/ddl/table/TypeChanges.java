@@ -34,7 +34,12 @@ import java.util.Objects;
 final class TypeChanges {
     private TypeChanges() {}
 
-    static void apply(List<AlterType> actions, TableDescriptor found, DdlSession session) {
+    /// @param original the table before the statement, with the columns that it has dropped since
+    static void apply(
+            List<AlterType> actions,
+            TableDescriptor found,
+            TableDescriptor original,
+            DdlSession session) {
         SchemaTransaction changes = session.changes();
         for (AlterType action : actions) {
             refuse(action, columnOf(found, action), found, session);
@@ -46,6 +51,11 @@ final class TypeChanges {
         Map<Integer, Expression> using = new LinkedHashMap<>();
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
+            if (!columns.get(before.positionOf(old.id())).type().equals(old.type())) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "cannot alter type of column \"" + old.name() + "\" twice");
+            }
             ColumnDescriptor changed = retyped(old, action, before, session);
             columns.replaceAll(each -> each.id() == changed.id() ? changed : each);
             if (action.using() != null) {
@@ -57,8 +67,10 @@ final class TypeChanges {
                         RetypedExpressions.fit(
                                 before.withColumns(columns, before.nextColumnId()), session),
                         session);
+        // Dropping a column or a key leaves the original rows where they were.
+        TableDescriptor source = using.isEmpty() ? before : original;
         // Judges the casts and the CHECKs, also where no row is to be written.
-        session.conversion(before, after, using);
+        session.conversion(source, after, using);
         for (AlterType action : actions) {
             ColumnDescriptor old = columnOf(before, action);
             if (old.defaultSql() != null && !old.isGenerated() && old.identity() == Identity.NONE) {
@@ -70,7 +82,7 @@ final class TypeChanges {
             changes.put(after);
             return;
         }
-        TableRewrites.rewrite(before, after, using, session);
+        TableRewrites.rewrite(source, after, using, session);
         validateReferences(actions, after, session);
     }
 

@@ -6,13 +6,18 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
 import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's pending checks of deferred constraints, and which constraints are deferred. The checks run
@@ -98,6 +103,25 @@ public final class DeferredChecks {
         return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid);
     }
 
+    /// Removes the checks of constraints that a statement has dropped.
+    public void removeDropped(Supplier<Schema> changed) {
+        if (pending.isEmpty()) {
+            return;
+        }
+        Set<Long> constraints = new HashSet<>();
+        for (TableDescriptor table : changed.get().tables()) {
+            table.foreignKeys().forEach(key -> constraints.add(key.oid()));
+            table.indexes().forEach(index -> constraints.add(index.oid()));
+        }
+        retain(check -> constraints.contains(check.constraintOid()));
+    }
+
+    private void retain(Predicate<ConstraintChecks.Pending> isKept) {
+        if (!pending.stream().allMatch(isKept)) {
+            replace(new ArrayList<>(pending.stream().filter(isKept).toList()));
+        }
+    }
+
     /// SET CONSTRAINTS ALL.
     public void setAll(boolean isDeferred) {
         allDeferred = isDeferred;
@@ -160,8 +184,6 @@ public final class DeferredChecks {
 
     /// The [#immediate] checks have passed.
     public void removeImmediate() {
-        if (!pending.stream().allMatch(this::isDeferred)) {
-            replace(new ArrayList<>(pending.stream().filter(this::isDeferred).toList()));
-        }
+        retain(this::isDeferred);
     }
 }

@@ -11,6 +11,9 @@ import io.quorate.sql.system.view.TypeTable;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,16 +110,52 @@ public final class TypeFamily {
         return row;
     }
 
+    /// `enumsortorder` by stored value. Follows the labels in the order of their creation: a new one lies halfway
+    /// between its neighbours, and all are numbered anew when a float has no room there.
+    private static Map<Long, Float> sortOrders(TypeDescriptor.EnumType type) {
+        TreeMap<Long, Float> orders = new TreeMap<>();
+        for (TypeDescriptor.Label label :
+                type.labels().stream()
+                        .sorted(Comparator.comparingLong(TypeDescriptor.Label::oid))
+                        .toList()) {
+            Float order =
+                    between(orders.lowerEntry(label.order()), orders.higherEntry(label.order()));
+            if (order == null) {
+                float number = 0;
+                for (Map.Entry<Long, Float> entry : orders.entrySet()) {
+                    entry.setValue(++number);
+                }
+                order =
+                        between(
+                                orders.lowerEntry(label.order()),
+                                orders.higherEntry(label.order()));
+            }
+            orders.put(label.order(), Check.present(order, "there is room between whole numbers"));
+        }
+        return orders;
+    }
+
+    private static @Nullable Float between(
+            Map.@Nullable Entry<Long, Float> below, Map.@Nullable Entry<Long, Float> above) {
+        if (below == null) {
+            return above == null ? 1 : above.getValue() - 1;
+        }
+        if (above == null) {
+            return below.getValue() + 1;
+        }
+        float middle = (below.getValue() + above.getValue()) / 2;
+        return middle > below.getValue() && middle < above.getValue() ? middle : null;
+    }
+
     private static void labels(Schema schema, RowSet rows) {
         for (TypeDescriptor made : schema.types()) {
             if (made instanceof TypeDescriptor.EnumType type) {
+                Map<Long, Float> sortOrders = sortOrders(type);
                 for (TypeDescriptor.Label label : type.labels()) {
                     rows.row()
                             .set("oid", label.oid())
                             .set("enumtypid", type.oid())
-                            .set(
-                                    "enumsortorder",
-                                    (Object) ((float) label.order() / TypeDescriptor.Label.STEP))
+                            .set("enumsortorder", sortOrders.get(label.order()))
                             .set("enumlabel", label.text());
                 }
             }
