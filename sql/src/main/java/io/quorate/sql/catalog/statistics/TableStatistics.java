@@ -12,6 +12,23 @@ public record TableStatistics(double rows, long madeMillis, List<ColumnStatistic
         columns = List.copyOf(columns);
     }
 
+    /// Without histograms and common values.
+    public TableStatistics withoutValues() {
+        return new TableStatistics(
+                rows,
+                madeMillis,
+                columns.stream()
+                        .map(each ->
+                                new ColumnStatistics(
+                                        each.columnId(),
+                                        each.nullShare(),
+                                        each.distinct(),
+                                        each.width(),
+                                        List.of(),
+                                        List.of()))
+                        .toList());
+    }
+
     public @Nullable ColumnStatistics column(int columnId) {
         for (ColumnStatistics column : columns) {
             if (column.columnId() == columnId) {

@@ -36,7 +36,7 @@ public final class CatalogStore {
 
     /// A catalog with uncommitted rows on top, under the same version.
     public Catalog apply(CatalogEdits edits, Catalog base) {
-        StoredCatalog objects = new StoredCatalog(base);
+        StoredCatalog objects = new StoredCatalog(base, base);
         edits.rows().forEach(row -> objects.take(row.key(), row.value()));
         return objects.catalog(base.version(), systemViews);
     }
@@ -62,7 +62,13 @@ public final class CatalogStore {
 
     /// The whole catalog in the transaction's snapshot.
     public Catalog load(Transaction transaction) {
-        StoredCatalog objects = new StoredCatalog(Catalog.initial(systemViews));
+        return loadWhole(transaction, Catalog.initial(systemViews));
+    }
+
+    /// @param similar whose descriptors serve where they are equal, so that readers of old versions do not each hold
+    ///     a copy of the catalog
+    private Catalog loadWhole(Transaction transaction, Catalog similar) {
+        StoredCatalog objects = new StoredCatalog(Catalog.initial(systemViews), similar);
         long version = 0;
         for (KeyRange part : DESCRIPTORS) {
             try (Transaction.RowCursor cursor = transaction.scan(part, false, 0)) {
@@ -90,9 +96,9 @@ public final class CatalogStore {
         }
         Set<ByteSlice> changed = changed(transaction, known.version(), version);
         if (changed == null) {
-            return load(transaction);
+            return loadWhole(transaction, known);
         }
-        StoredCatalog objects = new StoredCatalog(known);
+        StoredCatalog objects = new StoredCatalog(known, known);
         var values = transaction.getAll(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
         return objects.catalog(version, systemViews);

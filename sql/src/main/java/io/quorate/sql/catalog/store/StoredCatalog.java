@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// Applies stored rows to a catalog, sorting them by scope.
 final class StoredCatalog {
     private final Catalog known;
+    private final Catalog similar;
     private final Map<Long, DatabaseDescriptor> databases = new TreeMap<>();
     private final Map<Long, StoredObjects> changed = new TreeMap<>();
 
-    StoredCatalog(Catalog known) {
+    /// @param similar as in [StoredObjects]
+    StoredCatalog(Catalog known, Catalog similar) {
+        this.similar = similar;
         this.known = known;
         known.databases().forEach(database -> databases.put(database.oid(), database));
     }
@@ -26,7 +29,8 @@ final class StoredCatalog {
         if (!CatalogRow.DATABASES.has(key)) {
             changed.computeIfAbsent(
                             CatalogRow.scopeOf(key),
-                            scope -> new StoredObjects(known.objects(scope)))
+                            scope ->
+                                    new StoredObjects(known.objects(scope), similar.objects(scope)))
                     .take(CatalogRow.withoutScope(key), value);
             return;
         }

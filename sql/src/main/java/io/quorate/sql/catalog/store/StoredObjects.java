@@ -29,9 +29,12 @@ final class StoredObjects {
     private final Map<CommentTarget, String> comments;
     private final Map<Long, RoleDescriptor> roles;
     private final Map<Long, RightsDescriptor> rights;
+    private final SchemaObjects similar;
 
     /// @param known what there is before the first row
-    StoredObjects(SchemaObjects known) {
+    /// @param similar whose objects are used in place of equal ones that are read
+    StoredObjects(SchemaObjects known, SchemaObjects similar) {
+        this.similar = similar;
         namespaces = new TreeMap<>(known.namespaces());
         types = new TreeMap<>(known.types());
         tables = new TreeMap<>(known.tables());
@@ -47,21 +50,47 @@ final class StoredObjects {
         if (CatalogRow.COMMENTS.has(key)) {
             set(
                     comments,
+                    similar.comments(),
                     CatalogRow.commentTarget(key),
                     value,
                     row -> DescriptorCodec.readComment(row).text());
         } else if (!(takes(
                         CatalogRow.NAMESPACES,
                         namespaces,
+                        similar.namespaces(),
                         DescriptorCodec::readNamespace,
                         key,
                         value)
-                || takes(CatalogRow.TYPES, types, TypeCodec::read, key, value)
-                || takes(CatalogRow.TABLES, tables, DescriptorCodec::readTable, key, value)
-                || takes(CatalogRow.SEQUENCES, sequences, DescriptorCodec::readSequence, key, value)
-                || takes(CatalogRow.VIEWS, views, DescriptorCodec::readView, key, value)
-                || takes(CatalogRow.ROLES, roles, RoleCodec::readRole, key, value)
-                || takes(CatalogRow.RIGHTS, rights, RoleCodec::readRights, key, value))) {
+                || takes(CatalogRow.TYPES, types, similar.types(), TypeCodec::read, key, value)
+                || takes(
+                        CatalogRow.TABLES,
+                        tables,
+                        similar.tables(),
+                        DescriptorCodec::readTable,
+                        key,
+                        value)
+                || takes(
+                        CatalogRow.SEQUENCES,
+                        sequences,
+                        similar.sequences(),
+                        DescriptorCodec::readSequence,
+                        key,
+                        value)
+                || takes(
+                        CatalogRow.VIEWS,
+                        views,
+                        similar.views(),
+                        DescriptorCodec::readView,
+                        key,
+                        value)
+                || takes(CatalogRow.ROLES, roles, similar.roles(), RoleCodec::readRole, key, value)
+                || takes(
+                        CatalogRow.RIGHTS,
+                        rights,
+                        similar.rights(),
+                        RoleCodec::readRights,
+                        key,
+                        value))) {
             throw new CorruptBytes("the catalog has a key of an unknown kind: " + key);
         }
     }
@@ -69,22 +98,29 @@ final class StoredObjects {
     private static <T> boolean takes(
             CatalogRow kind,
             Map<Long, T> all,
+            Map<Long, T> similar,
             Function<ByteSlice, T> read,
             ByteSlice key,
             @Nullable ByteSlice value) {
         if (!kind.has(key)) {
             return false;
         }
-        set(all, kind.oid(key), value, read);
+        set(all, similar, kind.oid(key), value, read);
         return true;
     }
 
     private static <K, T> void set(
-            Map<K, T> all, K key, @Nullable ByteSlice value, Function<ByteSlice, T> read) {
+            Map<K, T> all,
+            Map<K, T> similar,
+            K key,
+            @Nullable ByteSlice value,
+            Function<ByteSlice, T> read) {
         if (value == null) {
             all.remove(key);
         } else {
-            all.put(key, read.apply(value));
+            T object = read.apply(value);
+            T same = similar.get(key);
+            all.put(key, same != null && same.equals(object) ? same : object);
         }
     }
 

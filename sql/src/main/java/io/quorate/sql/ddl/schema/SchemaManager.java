@@ -12,6 +12,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
@@ -66,6 +67,9 @@ public final class SchemaManager {
     /// No node has, nor ever gets again, a lease on a version below this one.
     private volatile long everyoneAt;
 
+    /// Of a recent catalog; others are measured from it.
+    private volatile CatalogSize size = CatalogSize.NONE;
+
     private volatile boolean stopped;
 
     /// @param backgroundLocks opens the locks of a task that has no session
@@ -103,6 +107,13 @@ public final class SchemaManager {
     public Catalog catalog() {
         Catalog known = leases.current();
         return known != null ? known : reload();
+    }
+
+    /// The size of a committed catalog.
+    public CatalogSize sizeOf(Catalog committed) {
+        CatalogSize measured = size.measure(committed);
+        size = measured;
+        return measured;
     }
 
     public SchemaLeases leases() {

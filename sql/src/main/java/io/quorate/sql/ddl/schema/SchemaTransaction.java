@@ -20,6 +20,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
@@ -85,6 +86,9 @@ public final class SchemaTransaction {
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
+
+    /// As of the last statement; null before the first.
+    private @Nullable CatalogSize size;
 
     private boolean isInStatement;
     private boolean mustRestart;
@@ -187,6 +191,7 @@ public final class SchemaTransaction {
             mustRestart = false;
             try {
                 T answer = statement.get();
+                requireRoom(before);
                 memory.resize(overlay.bytes());
                 lockFootprint(before);
                 isDone = true;
@@ -206,6 +211,24 @@ public final class SchemaTransaction {
             beforeRestart.run();
             Cancellation.check();
         }
+    }
+
+    private void requireRoom(Catalog before) {
+        if (!overlay.isEmpty()) {
+            CatalogSize old = size(before);
+            CatalogSize grown = old.measure(overlay.working());
+            grown.requireRoom(old);
+            size = grown;
+        }
+    }
+
+    /// The size of the catalog as changed so far.
+    public CatalogSize size() {
+        return size(overlay.working());
+    }
+
+    private CatalogSize size(Catalog catalog) {
+        return (size == null ? manager.sizeOf(overlay.base()) : size).measure(catalog);
     }
 
     /// Tables come first, since there a transaction that already uses one may pass the queue.
@@ -643,6 +666,8 @@ public final class SchemaTransaction {
         try {
             follow(manager.catalogAt(reader));
             requireValid();
+            // Others may have filled the catalog meanwhile.
+            size().requireRoom(manager.sizeOf(overlay.base()));
             // The version's row orders this commit before any later block, so no lease has to.
             SchemaPin pin = writes.get();
             if (pin != null) {

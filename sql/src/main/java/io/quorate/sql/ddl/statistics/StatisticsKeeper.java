@@ -8,6 +8,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.codec.CatalogSize;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.ddl.schema.SchemaManager;
@@ -85,7 +86,11 @@ public final class StatisticsKeeper {
             if (now != null
                     && !now.writesBlocked()
                     && now.primary().storage() == table.primary().storage()) {
-                change.put(now.withStatistics(merged(now, found, columnIds)));
+                change.put(
+                        within(
+                                schemas.sizeOf(change.working()),
+                                now,
+                                merged(now, found, columnIds)));
             }
         });
     }
@@ -104,7 +109,23 @@ public final class StatisticsKeeper {
     public void analyzeWithin(
             TableDescriptor table, Set<Integer> columnIds, SchemaTransaction change) {
         TableStatistics found = TableAnalysis.of(env, table, change.transaction());
-        change.put(table.withStatistics(merged(table, found, columnIds)));
+        TableStatistics statistics = merged(table, found, columnIds);
+        change.put(
+                change.temporary().has(table)
+                        ? table.withStatistics(statistics)
+                        : within(change.size(), table, statistics));
+    }
+
+    /// The table with as much of its statistics as the catalog has room for.
+    private static TableDescriptor within(
+            CatalogSize size, TableDescriptor table, TableStatistics statistics) {
+        if (size.hasRoomFor(statistics, table)) {
+            return table.withStatistics(statistics);
+        }
+        log.warn(
+                "statistics are at their size limit, histograms and common values are left out table={}",
+                table.name());
+        return table.withStatistics(statistics.withoutValues());
     }
 
     /// What was found, with what was known of the columns that were not asked for.

@@ -65,6 +65,23 @@ class SmallRegionsTest {
     }
 
     @Test
+    void theRegionsOfATableShowNoKeyOfAnother() throws SQLException {
+        try (Connection connection = cluster.connect()) {
+            Rows.execute(
+                    connection,
+                    "CREATE TABLE earlier (email text PRIMARY KEY)",
+                    "CREATE TABLE own (id int PRIMARY KEY)",
+                    "CREATE TABLE later (email text PRIMARY KEY)",
+                    "ALTER TABLE earlier SPLIT AT ('secret')",
+                    "ALTER TABLE later SPLIT AT ('secret')");
+
+            assertThat(Rows.query(connection, "SHOW REGIONS FROM TABLE own"))
+                    .map(row -> List.of(row.split("\\|")).subList(1, 3))
+                    .containsExactly(List.of("null", "null"));
+        }
+    }
+
+    @Test
     void sizesAddUp() throws SQLException {
         try (Connection connection = cluster.connect()) {
             Rows.execute(

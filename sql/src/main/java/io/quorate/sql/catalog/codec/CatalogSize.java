@@ -1,0 +1,169 @@
+package io.quorate.sql.catalog.codec;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.statistics.ColumnStatistics;
+import io.quorate.sql.catalog.statistics.TableStatistics;
+import io.quorate.sql.type.ValueSize;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// What a catalog takes on the heap, at most. Every node holds all of it and must load it to start, so it has limits
+/// that do not depend on the heap of the node that changes it: three nodes in one process fit into 512 MiB.
+///
+/// Measuring a catalog from the size of a similar one encodes only the descriptors that they do not share.
+///
+/// @param definitionBytes of all but statistics
+/// @param statisticsBytes of the histograms and common values
+public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long statisticsBytes) {
+    public static final long DEFINITION_BYTES_MAX = 64L << 20;
+    public static final long STATISTICS_BYTES_MAX = 32L << 20;
+    public static final CatalogSize NONE = new CatalogSize(null, 0, 0);
+
+    /// A descriptor with its entries in the catalog's maps.
+    private static final long OBJECT_BYTES = 1 << 10;
+
+    /// A comment, a value in statistics, and the like.
+    private static final long ENTRY_BYTES = 64;
+
+    /// Descriptors consist of small objects and short strings.
+    private static final long BYTES_PER_ENCODED_BYTE = 8;
+
+    public CatalogSize measure(Catalog next) {
+        long definitions =
+                definitionBytes
+                        + growth(
+                                catalog == null ? Map.of() : databases(catalog),
+                                databases(next),
+                                database -> encoded(DatabaseCodec.write(database)));
+        long statistics = statisticsBytes;
+        Set<Long> scopes = new TreeSet<>(databases(next).keySet());
+        scopes.add(Catalog.SHARED);
+        if (catalog != null) {
+            scopes.addAll(databases(catalog).keySet());
+        }
+        for (long scope : scopes) {
+            SchemaObjects before = catalog == null ? SchemaObjects.NONE : catalog.objects(scope);
+            SchemaObjects after = next.objects(scope);
+            if (!isShared(before, after)) {
+                definitions += growth(before, after);
+                statistics +=
+                        growth(before.tables(), after.tables(), table -> of(table.statistics()));
+            }
+        }
+        return new CatalogSize(next, definitions, statistics);
+    }
+
+    /// Throws 54000 if definitions have grown past their limit. A catalog that is larger already may stay as it is, or
+    /// shrink.
+    public void requireRoom(CatalogSize before) {
+        if (definitionBytes > DEFINITION_BYTES_MAX && definitionBytes > before.definitionBytes) {
+            throw new QuorateException(
+                            ErrorCode.PROGRAM_LIMIT_EXCEEDED,
+                            "the catalog would exceed its size limit of %d MiB"
+                                    .formatted(DEFINITION_BYTES_MAX >> 20))
+                    .withDetail(
+                            "The definitions of all databases take %d kB, and would take %d kB."
+                                    .formatted(before.definitionBytes >> 10, definitionBytes >> 10))
+                    .withHint("Drop unused tables, views, comments or databases.");
+        }
+    }
+
+    /// Whether a table's statistics can be replaced within their limit.
+    public boolean hasRoomFor(TableStatistics statistics, TableDescriptor table) {
+        long growth = of(statistics) - of(table.statistics());
+        return growth <= 0 || statisticsBytes + growth <= STATISTICS_BYTES_MAX;
+    }
+
+    private static Map<Long, DatabaseDescriptor> databases(Catalog catalog) {
+        return catalog.databases().stream()
+                .collect(Collectors.toMap(DatabaseDescriptor::oid, each -> each));
+    }
+
+    private static long growth(SchemaObjects before, SchemaObjects after) {
+        return growth(before.namespaces(), after.namespaces(), _ -> OBJECT_BYTES)
+                + growth(before.sequences(), after.sequences(), _ -> OBJECT_BYTES)
+                + growth(before.types(), after.types(), type -> encoded(TypeCodec.write(type)))
+                + growth(before.tables(), after.tables(), CatalogSize::of)
+                + growth(before.views(), after.views(), CatalogSize::of)
+                + growth(before.roles(), after.roles(), role -> encoded(RoleCodec.write(role)))
+                + growth(before.rights(), after.rights(), CatalogSize::of)
+                + growth(
+                        before.comments(),
+                        after.comments(),
+                        text -> 2 * ENTRY_BYTES + 2L * text.length());
+    }
+
+    private static <K, V> long growth(Map<K, V> before, Map<K, V> after, ToLongFunction<V> size) {
+        return unshared(after, before, size) - unshared(before, after, size);
+    }
+
+    private static <K, V> long unshared(Map<K, V> some, Map<K, V> others, ToLongFunction<V> size) {
+        long bytes = 0;
+        for (Map.Entry<K, V> entry : some.entrySet()) {
+            if (!isShared(entry.getValue(), others.get(entry.getKey()))) {
+                bytes += size.applyAsLong(entry.getValue());
+            }
+        }
+        return bytes;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
+    private static boolean isShared(Object one, @Nullable Object other) {
+        return one == other;
+    }
+
+    /// Without the numbers that TRUNCATE and REINDEX change, so that these work in a full catalog.
+    private static long of(TableDescriptor table) {
+        return encoded(
+                DescriptorCodec.write(
+                        table.withStorage(0).change().version(0).build().withBlockedIn(0)));
+    }
+
+    /// Its text is one string.
+    private static long of(ViewDescriptor view) {
+        return encoded(DescriptorCodec.write(view))
+                - (BYTES_PER_ENCODED_BYTE - 2) * view.query().sql().length();
+    }
+
+    private static long of(RightsDescriptor rights) {
+        List<RightsDescriptor.Grant> grants = rights.grants();
+        return 2 * ENTRY_BYTES * (1 + (grants == null ? 0 : grants.size()));
+    }
+
+    private static long of(@Nullable TableStatistics statistics) {
+        long bytes = 0;
+        for (ColumnStatistics column :
+                statistics == null ? List.<ColumnStatistics>of() : statistics.columns()) {
+            for (ColumnStatistics.Common common : column.common()) {
+                bytes += ENTRY_BYTES / 2 + ofValue(common.value());
+            }
+            for (Object bound : column.bounds()) {
+                bytes += ofValue(bound);
+            }
+        }
+        return bytes;
+    }
+
+    private static long ofValue(Object value) {
+        return value instanceof Long || value instanceof Double
+                ? ENTRY_BYTES / 2
+                : ENTRY_BYTES + 2 * ValueSize.estimate(value);
+    }
+
+    private static long encoded(ByteSlice descriptor) {
+        return OBJECT_BYTES + BYTES_PER_ENCODED_BYTE * descriptor.length();
+    }
+}
