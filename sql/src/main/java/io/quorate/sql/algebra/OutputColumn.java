@@ -6,7 +6,16 @@ import io.quorate.sql.type.SqlType;
 ///
 /// @param tableOid the table it is a plain column of, or 0
 /// @param columnNumber its number in that table from 1, or 0
-public record OutputColumn(String name, SqlType type, long tableOid, int columnNumber) {
+public record OutputColumn(
+        String name, SqlType type, long tableOid, int columnNumber, DeclaredType declared) {
+    public OutputColumn(String name, SqlType type, long tableOid, int columnNumber) {
+        this(name, type, tableOid, columnNumber, DeclaredType.PLAIN);
+    }
+
+    public OutputColumn withDeclared(DeclaredType newDeclared) {
+        return new OutputColumn(name, type, tableOid, columnNumber, newDeclared);
+    }
+
     public static OutputColumn computed(String name, SqlType type) {
         return new OutputColumn(name, type, 0, 0);
     }

@@ -531,7 +531,11 @@ public sealed interface Rel {
     }
 
     /// @param keySlot where the row's key stands; NULL where an outer join found no row
-    record LockTarget(TableDescriptor table, int keySlot, RowLock mode, WaitPolicy waitPolicy) {}
+    record LockTarget(TableDescriptor table, int keySlot, RowLock mode, WaitPolicy waitPolicy) {
+        public LockTarget withKeySlot(int slot) {
+            return new LockTarget(table, slot, mode, waitPolicy);
+        }
+    }
 
     private static List<SqlType> joinedTypes(JoinKind kind, Rel left, Rel right) {
         return switch (kind) {

@@ -230,6 +230,9 @@ public final class DefinitionBinder {
         Binding binding =
                 new Binding(functions, context, new ParameterTypes(List.of()), OpenLiterals.none());
         binding.recordIn(resolution);
+        if (keepsRelativeTimes) {
+            binding.readOlderText();
+        }
         return binding;
     }
 }

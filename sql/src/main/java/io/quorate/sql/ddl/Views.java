@@ -255,7 +255,13 @@ final class Views {
                                 "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column"
                                         + " instead.");
             }
-            if (!old.type().equals(now.type())) {
+            // Older releases gave an array of a table's rows the type record[].
+            SqlType element = now.type().element();
+            boolean refined =
+                    SqlType.RECORD.equals(old.type().element())
+                            && element != null
+                            && element.kind() == TypeKind.RECORD;
+            if (!old.type().equals(now.type()) && !refined) {
                 throw new QuorateException(
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "cannot change data type of view column \""

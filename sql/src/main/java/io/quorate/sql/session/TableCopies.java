@@ -14,6 +14,8 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
@@ -144,9 +146,13 @@ final class TableCopies {
                         ErrorCode.INVALID_TABLE_DEFINITION,
                         "column \"" + name.text() + "\" has pseudo-type " + type.format());
             }
+            long domain = column.declared().domain();
+            TypeName typeName =
+                    domain == 0
+                            ? statements.nameOf(type)
+                            : Deparser.userType(domain, false, transactions.schema(), List.of());
             elements.add(
-                    new TableStatement.ColumnDefinition(
-                            name, statements.nameOf(type), null, List.of(), position));
+                    new TableStatement.ColumnDefinition(name, typeName, null, List.of(), position));
         }
         return new TableStatement.CreateTable(
                 create.persistence(),

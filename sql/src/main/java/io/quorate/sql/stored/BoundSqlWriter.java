@@ -12,6 +12,7 @@ import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.FunctionTable;
 import io.quorate.sql.parse.ast.TableExpression.TableFunction;
 import io.quorate.sql.parse.ast.TableExpression.TableReference;
@@ -172,6 +173,11 @@ public final class BoundSqlWriter {
             sources.add(new Source(type.oid(), "", type.name(), columns));
             call = BoundSql.write(new BoundSql.Expansion(sources.size() - 1, call));
         }
-        return new TableFunction(call, function.columns(), 0);
+        return new TableFunction(
+                call,
+                function.columns().stream()
+                        .map(column -> (TableExpression.ColumnType) visit(column))
+                        .toList(),
+                0);
     }
 }

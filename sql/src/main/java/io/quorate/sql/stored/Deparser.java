@@ -111,7 +111,8 @@ public final class Deparser {
                 element == null ? type.oid() : element.oid(), element != null, schema, searchPath);
     }
 
-    private static TypeName userType(
+    /// A user's type or domain, or an array of it, likewise.
+    public static TypeName userType(
             long oid, boolean isArray, Schema schema, List<String> searchPath) {
         TypeDescriptor type = schema.type(oid);
         TableDescriptor table = schema.table(oid);
@@ -162,6 +163,18 @@ public final class Deparser {
         return switch (node) {
             case FunctionCall call -> call(call);
             case Expression.Cast cast -> cast(cast);
+            case TypeName type when BoundSql.id(type.name()) >= 0 ->
+                    userType(BoundSql.id(type.name()), type.isArray(), schema, searchPath);
+            // In a row, t.* would be expanded.
+            case Compound.Row row ->
+                    Trees.mapChildren(
+                            row,
+                            element -> {
+                                Node shown = visit(element);
+                                return shown instanceof Expression.Star whole
+                                        ? new Expression.ColumnReference(whole.qualifier(), 0)
+                                        : shown;
+                            });
             case Expression.NumberLiteral number
                     when number.text().startsWith("-") && value instanceof Expr.Constant negative ->
                     constant(negative);

@@ -58,6 +58,7 @@ public final class Normalizer {
                             comparisons(list);
                     case Indirection access when resolution.wholeRows.containsKey(access.base()) ->
                             ofWholeRow(access);
+                    case Compound.Row row -> resolution.expandedRows.getOrDefault(row, row);
                     case Query.Select select -> withFields(select);
                     case TableExpression.FunctionTable table
                             when table.calls() != table.functions() ->
@@ -135,6 +136,7 @@ public final class Normalizer {
         for (Query.SelectItem item : select.items()) {
             if (item.expression() instanceof Indirection access
                     && access.accessors().getFirst() instanceof Accessor.AllFields
+                    && !resolution.wholeRows.containsKey(access.base())
                     && !resolution.typeOf(access.base()).fields().isEmpty()) {
                 changed = true;
                 for (SqlType.Field field : resolution.typeOf(access.base()).fields()) {

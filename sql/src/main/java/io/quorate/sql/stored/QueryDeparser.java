@@ -215,6 +215,10 @@ final class QueryDeparser {
                             && number.text().equals(position))) {
                 return item.expression() instanceof ColumnReference column
                                 && column.parts().size() > 1
+                                && items.stream()
+                                                .filter(other -> other.expression().equals(column))
+                                                .count()
+                                        == 1
                         ? column
                         : new Expression.NumberLiteral(position, 0);
             }

@@ -36,6 +36,7 @@ public final class Resolution {
     final Map<Node, Relation> relations = new IdentityHashMap<>();
     final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
+    final Map<Node, Compound.Row> expandedRows = new IdentityHashMap<>();
     private final Map<Expr, Expression> written = new IdentityHashMap<>();
 
     public void bound(Expression expression, Expr value) {
@@ -59,6 +60,11 @@ public final class Resolution {
         if (written.get(row) instanceof Compound.Row node) {
             rowTypes.put(node, type);
         }
+    }
+
+    /// The stars of a row were written out.
+    public void expanded(Compound.Row row, Compound.Row expanded) {
+        expandedRows.put(row, expanded);
     }
 
     public void userType(TypeName name, long oid) {

@@ -82,7 +82,11 @@ public final class SystemCatalog {
                                 context.format().get()));
         TypeTable types = new TypeTable();
         RoleFamily.register(contents);
-        new ClassFamily(shapes, types).register(contents);
+        new ClassFamily(
+                        shapes,
+                        types,
+                        schema -> definitions(schema, List.of(), SessionFormat.DEFAULT))
+                .register(contents);
         new IndexFamily(types).register(contents);
         new TypeFamily(types).register(contents);
         new RoutineFamily(functions).register(contents);

@@ -66,6 +66,41 @@ class StoredQueryTest {
         }
     }
 
+    @Test
+    void rowsKeepTheirShapeInViewsAndDefinitions() {
+        try (Answer.Source database = QuorateSource.overNothing()) {
+            run(database, "CREATE TABLE t (a int, b int); INSERT INTO t VALUES (1, 2)");
+            run(database, "CREATE TYPE mood AS ENUM ('glad')");
+            List<String> queries =
+                    List.of(
+                            "SELECT ROW(t.*)::text AS flat, ROW(t)::text AS nested, ROW(((3, 4)::t).*)::text AS cast_row FROM t",
+                            "SELECT v.* FROM t, LATERAL (VALUES (t.*, 5)) v",
+                            "SELECT to_json(c)::text, (c).* FROM t c (x)",
+                            "SELECT (r).b, (s).* FROM (SELECT t AS r, ROW(b, a) AS s FROM t) q",
+                            "SELECT (ARRAY[t])[1].b, pg_typeof(ARRAY[t]::t[]) IS NULL AS missing FROM t",
+                            "SELECT * FROM unnest(ARRAY[(1, 'glad'::mood)]) u (n int, m mood)",
+                            "SELECT a AS kept, a AS rolled FROM t GROUP BY kept, ROLLUP (rolled) ORDER BY 2",
+                            "SELECT count(*) FROM pg_class WHERE oid::regclass IN ('t', 'pg_class')",
+                            "SELECT t.a FROM t, (SELECT * FROM t) q FOR UPDATE OF q");
+            List<List<String>> expected = new ArrayList<>();
+            for (String query : queries) {
+                run(database, "CREATE VIEW v" + expected.size() + " AS " + query);
+                expected.add(run(database, query).rows());
+            }
+            run(database, "ALTER TABLE t RENAME TO u; ALTER TYPE mood RENAME TO temper");
+            for (int i = 0; i < queries.size(); i++) {
+                String definition =
+                        run(database, "SELECT pg_get_viewdef('v" + i + "')").rows().getFirst();
+                assertThat(run(database, "TABLE v" + i).rows())
+                        .as(queries.get(i))
+                        .isEqualTo(expected.get(i));
+                assertThat(run(database, definition).rows())
+                        .as(definition)
+                        .isEqualTo(expected.get(i));
+            }
+        }
+    }
+
     /// Gives each old name to something else.
     private static void scramble(Answer.Source database, Chance chance) {
         for (SampleTables.Table table : SampleTables.ALL) {

@@ -11,6 +11,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.CompiledPlan;
@@ -76,6 +77,13 @@ final class TestDatabase {
                         Parser.parseStatement(sql),
                         new BindContext(schema(), List.of("public"), SessionFormat.DEFAULT),
                         List.of());
+    }
+
+    /// As the query of a view, whose text no client sent.
+    BoundStatement bindStored(String sql) {
+        return new Binder(FUNCTIONS)
+                .definitions(new BindContext(schema(), List.of(), SessionFormat.DEFAULT))
+                .query(new StoredQuery(sql, List.of(), List.of()));
     }
 
     List<String> explain(String sql) {

@@ -5,7 +5,6 @@ import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
-import io.quorate.sql.bind.query.SubscriptBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.resolve.Coercer;
@@ -30,12 +29,15 @@ final class Assignments {
     private final Target target;
     private final TableDescriptor table;
     private final Scope scope;
+    private final Scope.Table changed;
     private final Coercer coercer;
     private final TableExpressions tableExpressions;
     private final List<Assignment> bound = new ArrayList<>();
 
     /// @param scope what the values may name
-    Assignments(Binding binding, Target target, Scope scope) {
+    /// @param changed the target in that scope
+    Assignments(Binding binding, Target target, Scope scope, Scope.Table changed) {
+        this.changed = changed;
         this.binding = binding;
         this.target = target;
         this.table = target.table();
@@ -62,7 +64,10 @@ final class Assignments {
             case DataStatement.Assignment.Single single -> assign(single.target(), single.value());
             case DataStatement.Assignment.Multiple multiple -> {
                 switch (multiple.source()) {
-                    case Compound.Row row -> {
+                    case Compound.Row written -> {
+                        Compound.Row row =
+                                new ExpressionBinder(binding, scope, Place.UPDATE)
+                                        .expanded(written);
                         requireWidth(multiple, row.elements().size());
                         for (int i = 0; i < row.elements().size(); i++) {
                             assign(multiple.targets().get(i), row.elements().get(i));
@@ -161,7 +166,7 @@ final class Assignments {
             int ordinal,
             DataStatement.Target written,
             Function<ExpressionBinder, Expr> valueOf) {
-        Expr column = scope.tables().getFirst().columns().get(ordinal).expr();
+        Expr column = changed.columns().get(ordinal).expr();
         int before = -1;
         for (int i = 0; i < bound.size(); i++) {
             before = bound.get(i).position() == position ? i : before;
@@ -169,7 +174,7 @@ final class Assignments {
         Expr old = before < 0 ? column : bound.get(before).value();
         ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.UPDATE);
         Expr value =
-                new SubscriptBinder(expressions, coercer)
+                new PartAssignmentBinder(expressions, coercer)
                         .assigned(old, written, valueOf.apply(expressions));
         Assignment assignment = new Assignment(position, value);
         if (before < 0) {

@@ -69,7 +69,11 @@ public final class ChangeBinder {
                         update.where(),
                         Target.Verb.UPDATE);
         List<Assignment> assignments =
-                new Assignments(binding, source.target(), source.scope())
+                new Assignments(
+                                binding,
+                                source.target(),
+                                source.scope(),
+                                source.scope().tables().getFirst())
                         .bind(update.assignments());
         List<Output> returning = returning(update.returning(), withoutOldKey(source));
         return new BoundUpdate(
@@ -114,7 +118,7 @@ public final class ChangeBinder {
         Target changed = Targets.of(binding, queries, target.name(), verb).as(target);
         CommonTables commonTables = new CommonTables(binding, queries, outer);
         Scope base = commonTables.define(with);
-        FromBinder from = new FromBinder(binding, queries, false);
+        FromBinder from = new FromBinder(binding, queries);
         FromBinder.Item item = from.bind(changed.item(from, target.alias(), true), others, base);
         Scope scope = item.scope(base);
         Rel rel = item.rel();

@@ -4,6 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
 import io.quorate.sql.algebra.BoundStatement.BoundConflict;
+import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Implication;
@@ -22,6 +23,7 @@ import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.DataStatement.ConflictTarget;
 import io.quorate.sql.parse.ast.DataStatement.OnConflict;
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds ON CONFLICT: which unique indexes decide, and what happens to the row that is there.
 final class ConflictBinder {
+    private static final int REQUIRE_VISIBLE_OID = -997_000;
+
     private final Binding binding;
     private final QueryBinder queries;
     private final Target changed;
@@ -74,7 +78,7 @@ final class ConflictBinder {
         List<IndexDescriptor> arbiters =
                 switch (target) {
                     case null -> uniqueIndexes();
-                    case ConflictTarget.Columns columns -> inferred(columns);
+                    case ConflictTarget.Columns columns -> inferred(columns, insert.alias());
                     case ConflictTarget.Constraint constraint -> List.of(named(constraint.name()));
                 };
         if (arbiters.stream().anyMatch(index -> index.deferral().isDeferrable())) {
@@ -95,19 +99,52 @@ final class ConflictBinder {
         }
         Scope scope = scope(insert, clause);
         List<Assignment> assignments =
-                new Assignments(binding, changed, scope).bind(clause.assignments());
+                new Assignments(binding, changed, scope, scope.tables().getFirst())
+                        .bind(clause.assignments());
         Expression where = clause.where();
         Expr condition =
                 where == null
                         ? null
                         : new ExpressionBinder(binding, scope, Place.WHERE)
                                 .bindCondition(where, "WHERE");
-        return new BoundConflict(arbiters, true, true, assignments, condition);
+        return new BoundConflict(arbiters, true, true, assignments, behindBarrier(condition));
+    }
+
+    /// Fails for a row that a security barrier hides, before the statement's expressions can see it.
+    private @Nullable Expr behindBarrier(@Nullable Expr condition) {
+        if (changed.belowBarrier() == 0) {
+            return condition;
+        }
+        String view = changed.named().name();
+        Callee require =
+                new Callee(
+                        REQUIRE_VISIBLE_OID,
+                        "require_visible",
+                        null,
+                        List.of(SqlType.BOOL),
+                        SqlType.BOOL,
+                        false,
+                        false,
+                        Volatility.VOLATILE,
+                        (_, arguments) -> {
+                            if (!Boolean.TRUE.equals(arguments[0])) {
+                                throw new QuorateException(
+                                        ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                                        "ON CONFLICT DO UPDATE cannot change a row that view \""
+                                                + view
+                                                + "\" hides");
+                            }
+                            return true;
+                        });
+        Expr visible = new Expr.Call(require, List.of(changed.visible()));
+        return condition == null
+                ? visible
+                : new Expr.Case(List.of(visible, condition, Expr.Constant.FALSE), SqlType.BOOL);
     }
 
     /// The table under its name and, under `excluded`, the row that was to be inserted.
     private Scope scope(DataStatement.Insert insert, OnConflict clause) {
-        FromBinder from = new FromBinder(binding, queries, false);
+        FromBinder from = new FromBinder(binding, queries);
         Name alias = insert.alias();
         FromBinder.Item there =
                 changed.item(from, alias == null ? null : new TableAlias(alias, List.of()), false);
@@ -123,12 +160,10 @@ final class ConflictBinder {
     }
 
     /// The unique indexes over just these columns, in whatever order.
-    private List<IndexDescriptor> inferred(ConflictTarget.Columns target) {
+    private List<IndexDescriptor> inferred(ConflictTarget.Columns target, @Nullable Name alias) {
         Set<Expr> wanted = new HashSet<>();
         TableExpressions tableExpressions = new TableExpressions(binding);
-        Scope names =
-                changed.item(new FromBinder(binding, queries, false), null, false)
-                        .scope(Scope.empty(new Closure(), List.of()));
+        Scope names = targetScope(alias);
         for (IndexElement element : target.elements()) {
             refuseOrder(element);
             wanted.add(tableExpressions.ofIndex(element.expression(), false, names));
@@ -163,6 +198,19 @@ final class ConflictBinder {
                             + " specification");
         }
         return found;
+    }
+
+    /// The table's columns, under its name and under its alias.
+    private Scope targetScope(@Nullable Name alias) {
+        FromBinder.Item item = changed.item(new FromBinder(binding, queries), null, false);
+        Scope.Table named = item.tables().getFirst();
+        List<Scope.Table> tables =
+                alias == null || alias.text().equals(named.alias())
+                        ? List.of(named)
+                        : List.of(
+                                named,
+                                named.withNames(alias.text(), null, named.columns(), named.row()));
+        return new Scope(new Closure(), tables, item.columns(), List.of());
     }
 
     private static void refuseOrder(IndexElement element) {

@@ -12,7 +12,6 @@ import io.quorate.sql.bind.query.FromBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.Selection;
 import io.quorate.sql.bind.query.Selection.Output;
-import io.quorate.sql.bind.query.SubscriptBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
 import io.quorate.sql.bind.resolve.Coercer;
@@ -22,6 +21,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
@@ -89,8 +89,10 @@ public final class InsertBinder {
                                                 new ExpressionBinder(
                                                         binding, outer, Place.VALUES))))
                         : source.body() instanceof Query.Values values && source.isPlain()
-                                ? new Rel.Values(
-                                        tableTypes(table), values(insert, values, target, scope))
+                                ? rowsOf(
+                                        values(insert, values, target, scope),
+                                        table,
+                                        values.position())
                                 : query(insert, source, target, scope);
         commonTables.sourceBound();
         BoundConflict conflict = new ConflictBinder(binding, queries, target, scope).bind(insert);
@@ -113,14 +115,26 @@ public final class InsertBinder {
         binding.needs(Right.INSERT, target.named().oid(), 0);
         TableDescriptor table = target.table();
         Query source = insert.source();
-        return source != null && source.body() instanceof Query.Values values
-                ? values(insert, values, target, scope).getFirst()
-                : row(
-                        insert,
-                        table,
-                        new int[0],
-                        List.of(),
-                        new ExpressionBinder(binding, outer, Place.VALUES));
+        if (source != null && source.body() instanceof Query.Values values) {
+            List<List<Expr>> rows = values(insert, values, target, scope);
+            Selection.refuseSets(rows, "VALUES", values.position());
+            return rows.getFirst();
+        }
+        return row(
+                insert,
+                table,
+                new int[0],
+                List.of(),
+                new ExpressionBinder(binding, outer, Place.VALUES));
+    }
+
+    /// A single row of VALUES may hold set-returning functions, like a select list.
+    private static Rel rowsOf(List<List<Expr>> rows, TableDescriptor table, int position) {
+        if (rows.size() == 1 && rows.getFirst().stream().anyMatch(SetFunctions::occurIn)) {
+            return SetFunctions.project(Rel.Values.ONE_ROW, rows.getFirst());
+        }
+        Selection.refuseSets(rows, "VALUES", position);
+        return new Rel.Values(tableTypes(table), rows);
     }
 
     private static List<SqlType> tableTypes(TableDescriptor table) {
@@ -160,9 +174,10 @@ public final class InsertBinder {
         TableDescriptor table = target.table();
         ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.VALUES);
         List<List<Expr>> rows = new ArrayList<>();
-        int width = values.rows().getFirst().elements().size();
+        List<Compound.Row> written = values.rows().stream().map(expressions::expanded).toList();
+        int width = written.getFirst().elements().size();
         int[] targets = targets(insert, target, width);
-        for (Compound.Row row : values.rows()) {
+        for (Compound.Row row : written) {
             if (row.elements().size() != width) {
                 throw Errors.error(
                         ErrorCode.SYNTAX_ERROR,
@@ -180,7 +195,6 @@ public final class InsertBinder {
             }
             rows.add(row(insert, table, targets, given, expressions));
         }
-        Selection.refuseSets(rows, "VALUES", values.position());
         return rows;
     }
 
@@ -273,7 +287,7 @@ public final class InsertBinder {
             Expr before = row[targets[i]];
             row[targets[i]] =
                     isPart(insert, i) && value != null
-                            ? new SubscriptBinder(expressions, coercer)
+                            ? new PartAssignmentBinder(expressions, coercer)
                                     .assigned(
                                             before == null
                                                     ? Expr.Constant.nullOf(
@@ -299,7 +313,7 @@ public final class InsertBinder {
         Name alias = insert.alias();
         FromBinder.Item item =
                 target.item(
-                        new FromBinder(binding, queries, false),
+                        new FromBinder(binding, queries),
                         alias == null ? null : new TableExpression.TableAlias(alias, List.of()),
                         false);
         Scope scope =

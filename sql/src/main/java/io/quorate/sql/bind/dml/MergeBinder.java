@@ -54,7 +54,7 @@ public final class MergeBinder {
         CommonTables commonTables =
                 new CommonTables(binding, queries, Scope.empty(new Closure(), List.of()));
         Scope base = commonTables.define(merge.with());
-        FromBinder from = new FromBinder(binding, queries, false);
+        FromBinder from = new FromBinder(binding, queries);
         FromBinder.Item source = from.leftOf(merge.source(), base);
         FromBinder.Item target = changed.item(from, merge.table().alias(), true);
         refuseSameName(source, target.tables().getFirst().alias(), merge.source().position());
@@ -145,7 +145,8 @@ public final class MergeBinder {
         return switch (branch.action()) {
             case DataStatement.MergeAction.Update update ->
                     new MergeAction.Update(
-                            new Assignments(binding, target, scope).bind(update.assignments()));
+                            new Assignments(binding, target, scope, scope.tables().getLast())
+                                    .bind(update.assignments()));
             case DataStatement.MergeAction.Delete delete -> {
                 binding.needs(Right.DELETE, target.named().oid(), 0);
                 yield new MergeAction.Delete();

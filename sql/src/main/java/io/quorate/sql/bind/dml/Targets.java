@@ -24,7 +24,7 @@ final class Targets {
 
     /// A relation that can be written to.
     static Target of(Binding binding, QueryBinder queries, QualifiedName name, Target.Verb verb) {
-        Relation relation = new FromBinder(binding, queries, false).relation(name);
+        Relation relation = new FromBinder(binding, queries).relation(name);
         return switch (relation) {
             case TableDescriptor table when table.query() == null -> Target.of(table);
             case TableDescriptor view ->

@@ -10,6 +10,7 @@ import io.quorate.sql.bind.resolve.Sorting;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.bind.scope.Windowing;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
@@ -90,7 +91,7 @@ final class CallBinder {
                                     + expressions.place().name(),
                             position);
                 }
-                if (function.resultType().equals(SqlType.RECORD)
+                if (function.function().resultType().equals(SqlType.RECORD)
                         && expressions.place() != Place.FROM) {
                     throw Errors.error(
                                     ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -101,7 +102,9 @@ final class CallBinder {
                                     "Provide a non-null record argument, or call the function in"
                                             + " the FROM clause using a column definition list.");
                 }
-                yield new Expr.Call(Callee.of(function), coerced);
+                yield function.function().name().equals("pg_typeof")
+                        ? typeOf(call, Callee.of(function), coerced.getFirst())
+                        : new Expr.Call(Callee.of(function), coerced);
             }
             case ResolvedRoutine.TypeConversion conversion -> {
                 requirePlain(call);
@@ -112,6 +115,27 @@ final class CallBinder {
                         position);
             }
         };
+    }
+
+    /// Functions see a domain as its base type, so its oid is passed as a second argument.
+    private Expr typeOf(Expression.FunctionCall call, Callee typeOf, Expr value) {
+        long domain =
+                expressions.binding().declaredType(call.arguments().getFirst().value()).domain();
+        if (domain == 0) {
+            return new Expr.Call(typeOf, List.of(value));
+        }
+        Callee ofDomain =
+                new Callee(
+                        typeOf.oid(),
+                        typeOf.name(),
+                        null,
+                        List.of(value.type(), SqlType.REGTYPE),
+                        SqlType.REGTYPE,
+                        false,
+                        false,
+                        typeOf.volatility(),
+                        (_, arguments) -> arguments[1]);
+        return new Expr.Call(ofDomain, List.of(value, new Expr.Constant(domain, SqlType.REGTYPE)));
     }
 
     private boolean isInExtensionSchema(Expression.FunctionCall call) {
@@ -295,7 +319,7 @@ final class CallBinder {
                     "aggregate function calls cannot be nested",
                     position);
         }
-        if (Selection.containsSet(argument)) {
+        if (SetFunctions.occurIn(argument)) {
             throw Errors.error(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "aggregate function calls cannot contain set-returning function calls",

@@ -1,23 +1,33 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.CommonTableDefinition;
+import io.quorate.sql.bind.scope.CommonTableName;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.type.SqlType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds WITH: each table once, then either put in the place of its only use, or computed once.
@@ -29,6 +39,7 @@ public final class CommonTables {
     private final Binding binding;
     private final QueryBinder queries;
     private final List<Bound> bound = new ArrayList<>();
+    private final Deque<Pending> open = new ArrayDeque<>();
     private int usesInSource;
     private Scope scope;
 
@@ -44,28 +55,91 @@ public final class CommonTables {
         if (with == null) {
             return scope;
         }
+        Set<String> names = new HashSet<>();
+        List<Pending> tables = new ArrayList<>();
         for (With.CommonTable table : with.tables()) {
-            if (bound.stream()
-                    .anyMatch(each -> each.definition().name().equals(table.name().text()))) {
+            if (!names.add(table.name().text())) {
                 throw Errors.error(
                         ErrorCode.DUPLICATE_ALIAS,
                         "WITH query name \"" + table.name().text() + "\" specified more than once",
                         table.position());
             }
-            Bound next =
-                    table.statement() instanceof DataStatement change
-                            ? defineChange(table, change, with)
-                            : define(table, with.recursive());
-            bound.add(next);
-            scope = with(next.definition());
+            tables.add(new Pending(table, with));
+        }
+        if (with.recursive()) {
+            scope = with(scope, tables);
+            tables.forEach(Pending::definition);
+        } else {
+            for (Pending table : tables) {
+                table.definition();
+                scope = with(scope, List.of(table));
+            }
         }
         return scope;
     }
 
-    private Scope with(CommonTableDefinition definition) {
-        List<CommonTableDefinition> visible = new ArrayList<>(List.of(definition));
-        visible.addAll(scope.commonTables());
-        return scope.withCommonTables(visible);
+    /// A table that is bound when it is first named, so that under RECURSIVE each is bound after those that it
+    /// reads, whatever their written order.
+    private final class Pending implements CommonTableName {
+        private final With.CommonTable table;
+        private final With with;
+        private boolean started;
+        private @Nullable CommonTableDefinition definition;
+
+        Pending(With.CommonTable table, With with) {
+            this.table = table;
+            this.with = with;
+        }
+
+        @Override
+        public String name() {
+            return table.name().text();
+        }
+
+        @Override
+        public @Nullable CommonTableDefinition definition() {
+            if (!started) {
+                started = true;
+                open.push(this);
+                Bound done =
+                        table.statement() instanceof DataStatement change
+                                ? defineChange(table, change, with)
+                                : define(table, with.recursive());
+                open.pop();
+                bound.add(done);
+                definition = done.definition();
+            }
+            return definition;
+        }
+
+        QuorateException circular(int position) {
+            if (open.peek() != this) {
+                return Errors.error(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "mutual recursion between WITH items is not implemented",
+                        position);
+            }
+            boolean isUnion =
+                    table.statement() instanceof Query query
+                            && query.body() instanceof Query.SetOperation operation
+                            && operation.kind() == Query.SetKind.UNION;
+            return Errors.error(
+                    ErrorCode.INVALID_RECURSION,
+                    isUnion
+                            ? "recursive reference to query \""
+                                    + name()
+                                    + "\" must not appear within its non-recursive term"
+                            : "recursive query \""
+                                    + name()
+                                    + "\" does not have the form non-recursive-term UNION [ALL] recursive-term",
+                    position);
+        }
+    }
+
+    private static Scope with(Scope outer, List<? extends CommonTableName> tables) {
+        List<CommonTableName> visible = new ArrayList<>(tables);
+        visible.addAll(outer.commonTables());
+        return outer.withCommonTables(visible);
     }
 
     private Bound defineChange(With.CommonTable table, DataStatement change, With with) {
@@ -114,12 +188,20 @@ public final class CommonTables {
                 || union.kind() != Query.SetKind.UNION) {
             return null;
         }
-        BoundRel base = queries.bind(union.left(), scope, true);
+        With own = query.with();
+        if (own != null
+                && own.tables().stream()
+                        .anyMatch(each -> each.name().text().equals(table.name().text()))) {
+            return null;
+        }
+        CommonTables ownTables = new CommonTables(binding, queries, scope);
+        Scope inside = ownTables.define(own);
+        BoundRel base = queries.bind(union.left(), inside, true);
         List<OutputColumn> columns = named(base.columns(), table.columns(), table);
         String name = table.name().text();
         CommonTableDefinition itself =
                 new CommonTableDefinition(binding.nextCommonTable(), name, columns);
-        BoundRel step = queries.bind(union.right(), with(itself), false);
+        BoundRel step = queries.bind(union.right(), with(inside, List.of(itself)), false);
         if (itself.uses() == 0) {
             return null;
         }
@@ -129,7 +211,7 @@ public final class CommonTables {
                     "recursive reference to query \"" + name + "\" must not appear more than once",
                     table.position());
         }
-        if (!query.isPlain()) {
+        if (!query.withoutWith().isPlain()) {
             throw Errors.unsupported(
                     "a clause after the UNION of a recursive query", query.position());
         }
@@ -141,9 +223,23 @@ public final class CommonTables {
                         base.rel(),
                         stepOf(step, columns, name, union.position()).rel());
         return new Bound(
-                new CommonTableDefinition(binding.nextCommonTable(), name, columns),
-                rel,
+                new CommonTableDefinition(
+                        binding.nextCommonTable(), name, united(columns, step.columns())),
+                ownTables.around(rel),
                 With.Materialization.MATERIALIZED);
+    }
+
+    private static List<OutputColumn> united(List<OutputColumn> base, List<OutputColumn> step) {
+        List<OutputColumn> columns = new ArrayList<>();
+        for (OutputColumn column : base) {
+            columns.add(
+                    column.withDeclared(
+                            DeclaredType.common(
+                                    List.of(
+                                            column.declared(),
+                                            step.get(columns.size()).declared()))));
+        }
+        return columns;
     }
 
     private BoundRel stepOf(BoundRel step, List<OutputColumn> columns, String name, int position) {
@@ -154,22 +250,39 @@ public final class CommonTables {
                     position);
         }
         Coercer coercer = new Coercer(binding);
+        // PostgreSQL always requires equal modifiers. Older releases fitted the values instead if
+        // nothing else differed.
+        boolean converts =
+                IntStream.range(0, columns.size())
+                        .anyMatch(i -> {
+                            SqlType type = step.columns().get(i).type();
+                            return !type.sameTypeAs(SqlType.UNKNOWN)
+                                    && !type.sameTypeAs(columns.get(i).type());
+                        });
         return step.coerced(i ->
                 expr -> {
                     SqlType wanted = columns.get(i).type();
-                    if (!Coercer.isUnknown(expr) && !expr.type().sameTypeAs(wanted)) {
+                    SqlType overall = coercer.commonTypeOrNull(List.of(wanted, expr.type()));
+                    if (overall == null
+                            || (converts
+                                    && wanted.typmod() >= 0
+                                    && wanted.typmod() != expr.type().typmod())
+                            || !(overall.sameTypeAs(wanted)
+                                    || overall.sameTypeAs(SqlType.RECORD))) {
                         throw Errors.error(
-                                ErrorCode.DATATYPE_MISMATCH,
-                                "recursive query \""
-                                        + name
-                                        + "\" column "
-                                        + (i + 1)
-                                        + " has type "
-                                        + wanted.format()
-                                        + " in non-recursive term but type "
-                                        + expr.type().format()
-                                        + " overall",
-                                position);
+                                        ErrorCode.DATATYPE_MISMATCH,
+                                        "recursive query \""
+                                                + name
+                                                + "\" column "
+                                                + (i + 1)
+                                                + " has type "
+                                                + wanted.format()
+                                                + " in non-recursive term but type "
+                                                + (overall == null ? expr.type() : overall).format()
+                                                + " overall",
+                                        position)
+                                .withHint(
+                                        "Cast the output of the non-recursive term to the correct type.");
                     }
                     return coercer.toCommon(expr, wanted, "UNION", position);
                 });
@@ -197,7 +310,8 @@ public final class CommonTables {
                             i < names.size() ? names.get(i).text() : column.name(),
                             column.type(),
                             column.tableOid(),
-                            column.columnNumber()));
+                            column.columnNumber(),
+                            column.declared()));
         }
         return named;
     }
@@ -284,12 +398,23 @@ public final class CommonTables {
                 each -> each instanceof Rel.CommonScan scan && scan.id() == id ? definition : each);
     }
 
-    /// The definition that a bare name means, the innermost; null if there is none.
-    static @Nullable CommonTableDefinition find(Scope scope, String name) {
-        for (CommonTableDefinition definition : scope.commonTables()) {
-            if (definition.name().equals(name)) {
-                return definition;
+    /// The definition that a bare name means, the innermost; null if there is none. Where a query may not
+    /// read itself, its name means whatever else has that name.
+    static @Nullable CommonTableDefinition find(Scope scope, QualifiedName name, Binding binding) {
+        Pending unfinished = null;
+        for (CommonTableName each : scope.commonTables()) {
+            if (each.name().equals(name.last())) {
+                CommonTableDefinition definition = each.definition();
+                if (definition != null) {
+                    return definition;
+                }
+                unfinished = (Pending) each;
             }
+        }
+        BindContext context = binding.context();
+        if (unfinished != null
+                && context.schema().find(null, name.last(), context.searchPath()) == null) {
+            throw unfinished.circular(name.position());
         }
         return null;
     }

@@ -2,18 +2,22 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OperatorBinder;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -32,6 +36,30 @@ final class CompoundBinder {
     }
 
     Expr bind(Compound compound) {
+        Expr bound = byKind(compound);
+        List<? extends Node> results = results(compound);
+        if (!results.isEmpty()) {
+            Binding binding = expressions.binding();
+            binding.declare(
+                    compound,
+                    DeclaredType.common(results.stream().map(binding::declaredType).toList()));
+        }
+        return bound;
+    }
+
+    /// The parts of which one becomes the value; empty if it is made otherwise.
+    private static List<? extends Node> results(Compound compound) {
+        return switch (compound) {
+            case Compound.Case branches -> caseResults(branches);
+            case Compound.Coalesce coalesce -> coalesce.arguments();
+            case Compound.Greatest greatest -> greatest.arguments();
+            case Compound.Least least -> least.arguments();
+            case Compound.ScalarQuery query -> List.of(query.query());
+            default -> List.of();
+        };
+    }
+
+    private Expr byKind(Compound compound) {
         return switch (compound) {
             case Compound.Case branches -> branches(branches);
             case Compound.Coalesce coalesce -> {
@@ -48,7 +76,7 @@ final class CompoundBinder {
                 yield new Expr.Extreme(false, children, typeOf(children));
             }
             case Compound.NullIf nullIf -> nullIf(nullIf);
-            case Compound.Row row -> new Expr.Row(expressions.bindAll(row.elements()));
+            case Compound.Row row -> expressions.rows().constructor(row);
             case Compound.ArrayConstructor array -> array(array);
             case Compound.ArrayQuery query -> arrayQuery(query);
             case Compound.ScalarQuery query -> scalarQuery(query);
@@ -88,7 +116,7 @@ final class CompoundBinder {
     private List<Expr> common(List<Expr> bound, List<Expression> parts, String context) {
         int position = parts.getFirst().position();
         List<SqlType> types = bound.stream().map(Expr::type).toList();
-        SqlType common = Errors.at(position, () -> CommonType.select(types, context));
+        SqlType common = coercer.commonType(types, context, position);
         SqlType shared = common.withTypmod(CommonType.typmod(types, common));
         List<Expr> coerced = new ArrayList<>();
         for (int i = 0; i < bound.size(); i++) {
@@ -115,7 +143,7 @@ final class CompoundBinder {
             conditions.add(
                     closed(() -> expressions.bindCondition(branch.condition(), "CASE/WHEN")));
         }
-        List<Expr> results = results(expression);
+        List<Expr> results = common(caseResults(expression), "CASE");
         return new Expr.Case(alternating(conditions, results), typeOf(results));
     }
 
@@ -136,20 +164,20 @@ final class CompoundBinder {
             candidates.add(
                     coercer.toArgument(candidate, equality.argumentTypes().get(1), position));
         }
-        List<Expr> results = results(expression);
+        List<Expr> results = common(caseResults(expression), "CASE");
         List<Expr> children = alternating(candidates, results);
         children.addFirst(value);
         return new Expr.CaseOf(equalities, coercions, children, typeOf(results));
     }
 
     /// The ELSE, which speaks first about the type, then those of the branches.
-    private List<Expr> results(Compound.Case expression) {
+    private static List<Expression> caseResults(Compound.Case expression) {
         Expression otherwise = expression.otherwise();
         List<Expression> results = new ArrayList<>();
         results.add(
                 otherwise == null ? new Expression.NullLiteral(expression.position()) : otherwise);
         expression.branches().forEach(branch -> results.add(branch.result()));
-        return common(results, "CASE");
+        return results;
     }
 
     /// Each condition and its result in turn, then the ELSE.
@@ -201,9 +229,13 @@ final class CompoundBinder {
         Expr.Subquery bound =
                 binder.subquery(query.query(), expressions, SubqueryKind.ARRAY, SqlType.VOID);
         SqlType element = binder.onlyColumn(bound, query.position());
-        SqlType type = SqlType.arrayOf(element.withTypmod(-1));
+        SqlType plain = element.withTypmod(-1);
+        SqlType type = plain.kind() == TypeKind.ARRAY ? plain : SqlType.arrayOf(plain);
         if (type == null) {
-            throw Errors.unsupported("an array of arrays of rows", query.position());
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "could not find array type for data type " + element.format(),
+                    query.position());
         }
         return QueryBinder.typed(bound, type);
     }

@@ -228,9 +228,13 @@ final class ConditionBinder {
         ResolvedOperator equality = operators.resolve("=", common, common, position);
         List<Expr> children = new ArrayList<>();
         SqlType leftType = equality.argumentTypes().get(0);
-        children.add(coercer.toArgument(operand, leftType, position));
+        children.add(coercer.toArgument(asNamed(operand, common, position), leftType, position));
         for (Expr value : values) {
-            children.add(coercer.toArgument(value, equality.argumentTypes().get(1), position));
+            children.add(
+                    coercer.toArgument(
+                            asNamed(value, common, position),
+                            equality.argumentTypes().get(1),
+                            position));
         }
         Expr bound =
                 inFixedFirst(
@@ -239,6 +243,13 @@ final class ConditionBinder {
             binding.repeat(operandSize, bound.children().size() - 1, position);
         }
         return bound;
+    }
+
+    /// `regclass` and the like are compared as `oid`, which cannot read a name.
+    private Expr asNamed(Expr value, SqlType common, int position) {
+        return common.kind() == TypeKind.OID && Coercer.isUnknown(value)
+                ? coercer.toArgument(value, common, position)
+                : value;
     }
 
     /// Values that are the same for all rows are looked at first, as PostgreSQL does: where they decide, the
@@ -304,7 +315,7 @@ final class ConditionBinder {
         OperatorBinder.checkSchema(operator);
         List<Expr> left =
                 leftSide instanceof Compound.Row row
-                        ? expressions.bindAll(row.elements())
+                        ? elements(row)
                         : List.of(expressions.bind(leftSide));
         boolean equality = operator.symbol().equals("=") || operator.symbol().equals("<>");
         if (left.size() > 1 && !equality) {
@@ -369,18 +380,18 @@ final class ConditionBinder {
         return expressions.bind(Expression.FunctionCall.special("overlaps", arguments, position));
     }
 
+    private List<Expr> elements(Compound.Row row) {
+        return expressions.bindAll(expressions.expanded(row).elements());
+    }
+
     /// `(a, b) op (c, d)`.
     Expr rows(OperatorName operator, Compound.Row left, Compound.Row right, int position) {
-        return rows(
-                operator,
-                expressions.bindAll(left.elements()),
-                expressions.bindAll(right.elements()),
-                position);
+        return rows(operator, elements(left), elements(right), position);
     }
 
     /// `(a, b) op (SELECT c, d)`.
     Expr rowAndQuery(OperatorName operator, Compound.Row left, Query query, int position) {
-        List<Expr> lefts = expressions.bindAll(left.elements());
+        List<Expr> lefts = elements(left);
         List<Expr> rights = expressions.subqueries(position).columns(query, expressions, position);
         QueryBinder.requireWidth(rights.size(), lefts.size(), position);
         return rows(operator, lefts, rights, position);

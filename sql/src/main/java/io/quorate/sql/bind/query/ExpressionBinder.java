@@ -3,10 +3,10 @@ package io.quorate.sql.bind.query;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.bind.resolve.Coercer;
-import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OperatorBinder;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.bind.scope.Binding;
@@ -19,8 +19,9 @@ import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.stored.BoundSql;
-import io.quorate.sql.stored.RangeEntry;
 import io.quorate.sql.type.BitString;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SessionFormat;
@@ -30,6 +31,7 @@ import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.sql.type.numeric.Numeric;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Binds the expressions of one place of one query block.
@@ -43,6 +45,7 @@ public final class ExpressionBinder {
     private final ConditionBinder conditions;
     private final CompoundBinder compounds;
     private final CallBinder calls;
+    private final RowBinder rows;
 
     /// Of a place that names no windows.
     public ExpressionBinder(Binding binding, Scope scope, Place place) {
@@ -59,6 +62,7 @@ public final class ExpressionBinder {
         this.conditions = new ConditionBinder(this, operators, coercer);
         this.compounds = new CompoundBinder(this, operators, coercer);
         this.calls = new CallBinder(this, coercer);
+        this.rows = new RowBinder(this, coercer);
     }
 
     Binding binding() {
@@ -115,6 +119,15 @@ public final class ExpressionBinder {
         return bound;
     }
 
+    /// A row constructor or a row of VALUES with `t.*` and `(record).*` written out.
+    public Compound.Row expanded(Compound.Row row) {
+        return rows.expanded(row);
+    }
+
+    RowBinder rows() {
+        return rows;
+    }
+
     /// A condition, such as that of WHERE.
     public Expr bindCondition(Expression expression, String name) {
         return coercer.toBoolean(bind(expression), name, expression.position());
@@ -136,7 +149,7 @@ public final class ExpressionBinder {
             case Expression.Parameter parameter ->
                     binding.parameters().reference(parameter.number());
             case Expression.ColumnReference column -> column(column);
-            case Expression.Star star -> wholeRow(star);
+            case Expression.Star star -> rows.wholeRow(star);
             case Expression.Default value ->
                     throw Errors.error(
                             ErrorCode.SYNTAX_ERROR,
@@ -149,7 +162,7 @@ public final class ExpressionBinder {
             case Expression.BinaryOperator binary -> binary(binary);
             case Expression.Cast cast -> cast(cast);
             case Expression.Collate collate -> collate(collate);
-            case Expression.Indirection indirection -> indirection(indirection);
+            case Expression.Indirection indirection -> rows.indirection(indirection);
             case Expression.FunctionCall call -> call(call);
         };
     }
@@ -159,7 +172,7 @@ public final class ExpressionBinder {
             case null -> calls.bind(call);
             case BoundSql.Value value -> value.decode(binding.context().schema());
             case BoundSql.CompositeRow row -> bind(row.row(binding.context().schema()));
-            case BoundSql.OwnRow _ -> wholeRow(scope.tables().getFirst(), call.position());
+            case BoundSql.OwnRow _ -> rows.wholeRow(scope.tables().getFirst(), call);
             case BoundSql.Expansion expansion -> bind(expansion.call());
             case BoundSql.PartitionValue value -> {
                 SqlType type = bind(value.key()).type().withTypmod(-1);
@@ -211,16 +224,24 @@ public final class ExpressionBinder {
     }
 
     private Expr cast(Expression.Cast cast) {
-        SqlType type = TypeBinder.resolve(cast.type(), binding.context());
-        TypeDescriptor made = TypeBinder.made(cast.type(), binding.context());
-        if (made != null || !type.fields().isEmpty()) {
-            binding.record(
-                    found -> found.userType(cast.type(), made == null ? type.oid() : made.oid()));
+        Expr value = castTo(type(cast.type()), cast.operand(), cast.position());
+        if (TypeBinder.made(cast.type(), binding.context()) instanceof DomainType domain) {
+            binding.declare(cast, DeclaredType.ofDomain(domain.oid()));
+            return new Domains(binding).checked(value, domain);
         }
-        Expr value = castTo(type, cast.operand(), cast.position());
-        return made instanceof DomainType domain
-                ? new Domains(binding).checked(value, domain)
-                : value;
+        return value;
+    }
+
+    /// A written type; a definition that is being stored will refer to a user's type by its id.
+    SqlType type(TypeName name) {
+        SqlType type = TypeBinder.resolve(name, binding.context());
+        TypeDescriptor made = TypeBinder.made(name, binding.context());
+        SqlType element = Objects.requireNonNullElse(type.element(), type);
+        if (made != null || !element.fields().isEmpty()) {
+            binding.record(
+                    found -> found.userType(name, made == null ? element.oid() : made.oid()));
+        }
+        return type;
     }
 
     /// The elements of `ARRAY[…]::t[]` are cast one by one, so that literals among them become constants.
@@ -244,31 +265,18 @@ public final class ExpressionBinder {
     }
 
     private Expr collate(Expression.Collate collate) {
-        String name = collate.collation().last();
-        if (name.equals("C") || name.equals("POSIX") || name.equals("default")) {
-            return bind(collate.operand());
-        }
-        throw Errors.unsupported("COLLATE \"" + name + "\"", collate.position());
+        requireKnown(collate.collation(), collate.position());
+        Expr value = bind(collate.operand());
+        binding.declare(collate, binding.declaredType(collate.operand()));
+        return value;
     }
 
-    private Expr indirection(Expression.Indirection indirection) {
-        Expr value = bind(indirection.base());
-        List<Expression.Accessor> rest = indirection.accessors();
-        while (!rest.isEmpty() && rest.getFirst() instanceof Expression.Accessor.Field field) {
-            SqlType type = value.type();
-            binding.record(found -> found.field(field, type));
-            BoundSql.FieldId id = BoundSql.FieldId.parse(field.name());
-            value =
-                    FieldAccess.of(
-                            value,
-                            id == null ? field.name() : id.currentName(binding.context().schema()),
-                            field.position());
-            rest = rest.subList(1, rest.size());
+    /// All text is compared by its bytes.
+    static void requireKnown(QualifiedName collation, int position) {
+        String name = collation.last();
+        if (!name.equals("C") && !name.equals("POSIX") && !name.equals("default")) {
+            throw Errors.unsupported("COLLATE \"" + name + "\"", position);
         }
-        return rest.isEmpty()
-                ? value
-                : new SubscriptBinder(this, coercer)
-                        .bind(value, rest, indirection.base().position());
     }
 
     private Expr column(Expression.ColumnReference reference) {
@@ -282,13 +290,14 @@ public final class ExpressionBinder {
         int position = reference.position();
         Scope.Column column = lookup(reference);
         if (column == null) {
-            Expr row = parts.size() == 1 ? wholeRow(parts.getFirst(), reference) : null;
+            Expr row = parts.size() == 1 ? rows.wholeRow(parts.getFirst(), reference) : null;
             if (row != null) {
                 return row;
             }
             throw undefined(parts, position);
         }
         binding.record(found -> found.columns(reference, List.of(column.resolved())));
+        binding.declare(reference, column.declared());
         return placed(column, position);
     }
 
@@ -296,6 +305,10 @@ public final class ExpressionBinder {
     Scope.@Nullable Column lookup(Expression.ColumnReference reference) {
         List<String> parts = reference.parts();
         int position = reference.position();
+        Scope.Column pinned = binding.pinned(reference);
+        if (pinned != null) {
+            return pinned;
+        }
         return switch (parts.size()) {
             case 1 -> scope.find(parts.getFirst(), position);
             case 2 -> scope.find(null, parts.get(0), parts.get(1), position);
@@ -320,43 +333,6 @@ public final class ExpressionBinder {
             binding.place(expr, column.display(), position);
         }
         return expr;
-    }
-
-    /// `t.*` where one value is wanted is the row as a whole.
-    private Expr wholeRow(Expression.Star star) {
-        if (star.qualifier().size() != 1) {
-            throw Errors.error(
-                    ErrorCode.SYNTAX_ERROR,
-                    "row expansion via \"*\" is not supported here",
-                    star.position());
-        }
-        String alias = star.qualifier().getFirst();
-        Expr row = wholeRow(alias, star);
-        if (row == null) {
-            throw missingTable(alias, star.position());
-        }
-        return row;
-    }
-
-    private @Nullable Expr wholeRow(String alias, Expression reference) {
-        Scope.Table table = scope.findTable(null, alias, reference.position());
-        if (table == null) {
-            return null;
-        }
-        List<Scope.Column> columns = table.columns().isEmpty() ? table.hidden() : table.columns();
-        RangeEntry.Origin origin = columns.isEmpty() ? null : columns.getFirst().origin();
-        binding.record(found -> found.wholeRow(reference, origin == null ? null : origin.entry()));
-        return wholeRow(table, reference.position());
-    }
-
-    private Expr wholeRow(Scope.Table table, int position) {
-        if (table.whole() == Scope.WholeRow.VALUE) {
-            return placed(table.columns().getFirst(), position);
-        }
-        return new Expr.Row(
-                table.row().stream().map(column -> placed(column, position)).toList(),
-                table.row().stream().map(Scope.Column::name).toList(),
-                table.whole() == Scope.WholeRow.OPTIONAL_RECORD);
     }
 
     private QuorateException undefined(List<String> parts, int position) {

@@ -1,12 +1,15 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.algebra.Rels;
+import io.quorate.sql.bind.query.RowLocks.Lock;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Closure;
@@ -19,6 +22,7 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.SystemView;
@@ -42,24 +46,40 @@ import org.jspecify.annotations.Nullable;
 public final class FromBinder {
     private final Binding binding;
     private final QueryBinder queries;
-    private final boolean withKeys;
+    private final RowLocks locks;
 
-    /// @param withKeys whether tables give the keys of their rows too, to lock them
-    public FromBinder(Binding binding, QueryBinder queries, boolean withKeys) {
+    public FromBinder(Binding binding, QueryBinder queries) {
+        this(binding, queries, RowLocks.none());
+    }
+
+    FromBinder(Binding binding, QueryBinder queries, RowLocks locks) {
         this.binding = binding;
         this.queries = queries;
-        this.withKeys = withKeys;
+        this.locks = locks;
     }
 
     /// A piece of FROM.
     ///
     /// @param lateral what it needs of the rows to its left; empty unless it is lateral to them
+    /// @param locks the rows that the query block is to lock, by the slots of their keys
     public record Item(
-            Rel rel, List<Scope.Table> tables, List<Scope.Column> columns, List<Expr> lateral) {
-        static final Item NOTHING = new Item(Rel.Values.ONE_ROW, List.of(), List.of(), List.of());
+            Rel rel,
+            List<Scope.Table> tables,
+            List<Scope.Column> columns,
+            List<Expr> lateral,
+            List<LockTarget> locks) {
+        static final Item NOTHING = new Item(Rel.Values.ONE_ROW, List.of(), List.of());
 
         Item(Rel rel, List<Scope.Table> tables, List<Scope.Column> columns) {
-            this(rel, tables, columns, List.of());
+            this(rel, tables, columns, List.of(), List.of());
+        }
+
+        Item withNames(List<Scope.Table> newTables, List<Scope.Column> newColumns) {
+            return new Item(rel, newTables, newColumns, lateral, locks);
+        }
+
+        private Item withLocks(List<LockTarget> newLocks) {
+            return new Item(rel, tables, columns, lateral, newLocks);
         }
 
         public Scope scope(Scope base) {
@@ -71,7 +91,7 @@ public final class FromBinder {
             Scope.Table table = tables.getFirst();
             List<Scope.Column> hidden = new ArrayList<>(table.hidden());
             hidden.add(column);
-            return new Item(rel, List.of(table.withHidden(hidden)), columns, lateral);
+            return withNames(List.of(table.withHidden(hidden)), columns);
         }
 
         int width() {
@@ -88,7 +108,7 @@ public final class FromBinder {
             Item next = element(element, base, all);
             checkNames(all, next, element.position());
             all =
-                    all.tables().isEmpty() && next.lateral().isEmpty()
+                    all == Item.NOTHING
                             ? next
                             : joined(JoinKind.INNER, all, next, Expr.Constant.TRUE);
         }
@@ -108,8 +128,13 @@ public final class FromBinder {
                         .anyMatch(argument ->
                                 Exprs.any(argument, each -> each instanceof Expr.ColumnRef));
         return lateral
-                ? new Item(item.rel(), item.tables(), item.columns(), arguments)
-                : new Item(Rels.substitute(item.rel(), arguments), item.tables(), item.columns());
+                ? new Item(item.rel(), item.tables(), item.columns(), arguments, item.locks())
+                : new Item(
+                        Rels.substitute(item.rel(), arguments),
+                        item.tables(),
+                        item.columns(),
+                        List.of(),
+                        item.locks());
     }
 
     private static boolean mayBeLateral(TableExpression element) {
@@ -150,36 +175,56 @@ public final class FromBinder {
         }
         QualifiedName name = reference.name();
         CommonTableDefinition common =
-                name.qualifier().isEmpty() ? CommonTables.find(base, name.last()) : null;
+                name.qualifier().isEmpty() ? CommonTables.find(base, name, binding) : null;
         if (common != null) {
             return named(common.use(reference.position()), name.last(), reference.alias(), null);
         }
         Relation relation = relation(name);
         binding.needs(Right.SELECT, relation.oid(), 0);
         binding.record(found -> found.relation(reference, relation));
+        StoredQuery.Source source = binding.source(BoundSql.id(name));
+        TableExpression.TableAlias alias = reference.alias();
+        Lock lock =
+                locks.of(
+                        alias != null
+                                ? alias.name().text()
+                                : source != null ? source.name() : relation.name());
+        if (lock != null && !(relation instanceof SystemView)) {
+            binding.needs(Right.UPDATE, relation.oid(), 0);
+        }
         return RangeTable.restored(
-                binding, reference, relation, current -> item(relation, current));
+                binding, reference, relation, current -> item(relation, current, lock));
     }
 
-    private Item item(Relation relation, TableExpression.TableReference reference) {
-        if (withKeys && relation instanceof TableDescriptor table && table.query() != null) {
-            throw Errors.error(
-                    ErrorCode.WRONG_OBJECT_TYPE,
-                    "cannot lock rows in materialized view \"" + table.name() + "\"",
-                    reference.position());
-        }
+    private Item item(
+            Relation relation, TableExpression.TableReference reference, @Nullable Lock lock) {
         return switch (relation) {
-            case ViewDescriptor view -> view(view, reference);
-            case TablePart part ->
-                    Partitions.target(part, binding)
-                            .as(reference)
-                            .item(this, reference.alias(), withKeys || binding.exposesRowKeys());
-            case TableDescriptor table ->
-                    Target.of(table)
-                            .as(reference)
-                            .item(this, reference.alias(), withKeys || binding.exposesRowKeys());
-            case SystemView system -> scan(system, reference.alias(), withKeys);
+            case ViewDescriptor view -> view(view, reference, lock);
+            case TablePart part -> rows(Partitions.target(part, binding), reference, lock);
+            case TableDescriptor table when table.query() == null ->
+                    rows(Target.of(table), reference, lock);
+            case TableDescriptor materialized -> {
+                if (lock != null && !lock.stored()) {
+                    throw Errors.error(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "cannot lock rows in materialized view \"" + materialized.name() + "\"",
+                            reference.position());
+                }
+                yield rows(Target.of(materialized), reference, null);
+            }
+            case SystemView system -> scan(system, reference.alias(), false);
         };
+    }
+
+    private Item rows(
+            Target target, TableExpression.TableReference reference, @Nullable Lock lock) {
+        Item item =
+                target.as(reference)
+                        .item(this, reference.alias(), lock != null || binding.exposesRowKeys());
+        return lock == null
+                ? item
+                : item.withLocks(
+                        List.of(lock.on(target.table(), item.tables().getFirst().keySlot())));
     }
 
     /// Adds `ctid` to the scan of a table or partition, if the statement names it.
@@ -206,23 +251,13 @@ public final class FromBinder {
     }
 
     /// A view: its query, under the names that the view gives.
-    private Item view(ViewDescriptor view, TableExpression.TableReference reference) {
-        if (withKeys) {
-            Target target = new ViewTargets(binding).find(view, reference.position()).target();
-            if (target != null && target.isBarrier()) {
-                // The barrier does not hold below a lock, so the view must have nothing to hide.
-                binding.names(target.table());
-                binding.needs(Right.SELECT, target.table().oid(), -1);
-            }
-            if (target != null) {
-                return target.item(this, reference.alias(), true);
-            }
-            throw Errors.unsupported("locking the rows of such a view", reference.position());
-        }
+    private Item view(
+            ViewDescriptor view, TableExpression.TableReference reference, @Nullable Lock lock) {
         Binding inner = binding.ofView(view, reference.position());
         Query query = (Query) Parser.parseStatement(view.query().sql());
-        BoundRel bound =
-                new QueryBinder(inner).bind(query, Scope.empty(new Closure(), List.of()), true);
+        Derived derived =
+                derived(new QueryBinder(inner), query, Scope.empty(new Closure(), List.of()), lock);
+        BoundRel bound = derived.rows();
         List<OutputColumn> columns = new ArrayList<>();
         for (int i = 0; i < view.columns().size(); i++) {
             columns.add(
@@ -230,14 +265,32 @@ public final class FromBinder {
                             view.columns().get(i).name(),
                             bound.columns().get(i).type(),
                             view.oid(),
-                            i + 1));
+                            i + 1,
+                            bound.columns().get(i).declared()));
         }
         TableExpression.TableAlias alias = reference.alias();
         return named(
-                new BoundRel(view.isSecurityBarrier() ? fenced(bound.rel()) : bound.rel(), columns),
-                view.name(),
-                alias,
-                alias == null ? view.schema() : null);
+                        new BoundRel(
+                                view.isSecurityBarrier() ? fenced(bound.rel()) : bound.rel(),
+                                columns),
+                        view.name(),
+                        alias,
+                        alias == null ? view.schema() : null)
+                .withLocks(derived.locks());
+    }
+
+    /// A subquery or view, and the locks that it leaves to the block around it.
+    private record Derived(BoundRel rows, List<LockTarget> locks) {}
+
+    /// Unless the query has a limit or a locking clause of its own, its rows carry their keys out. Only
+    /// those that pass the outer block's joins, conditions and limit are locked then.
+    private static Derived derived(
+            QueryBinder binder, Query query, Scope scope, @Nullable Lock lock) {
+        BoundRel bound = binder.bind(query, scope, true, lock);
+        Rel top = bound.rel() instanceof Rel.Project visible ? visible.input() : bound.rel();
+        return query.locking().isEmpty() && top instanceof Rel.LockRows locking && lock != null
+                ? new Derived(new BoundRel(locking.input(), bound.columns()), locking.targets())
+                : new Derived(bound, List.of());
     }
 
     /// No condition moves below an OFFSET, so none can see, and show in an error, a row that the view hides.
@@ -294,7 +347,8 @@ public final class FromBinder {
                             relation.oid(),
                             column instanceof ColumnDescriptor described
                                     ? described.id()
-                                    : columns.size() + 1));
+                                    : columns.size() + 1,
+                            declaredOf(column)));
         }
         TableDescriptor table = relation instanceof TableDescriptor itself ? itself : null;
         boolean keyed = withKey && table != null;
@@ -311,8 +365,24 @@ public final class FromBinder {
         List<Scope.Column> hidden = SystemColumns.of(relation, name, binding.context().schema());
         return new Item(
                 item.rel(),
-                item.tables().stream().map(each -> each.withHidden(hidden)).toList(),
+                item.tables().stream()
+                        .map(each -> each.withHidden(hidden).withRowType(rowTypeOf(relation)))
+                        .toList(),
                 item.columns());
+    }
+
+    private static DeclaredType declaredOf(RelationColumn column) {
+        return DeclaredType.ofDomain(
+                column instanceof ColumnDescriptor stored ? stored.domain() : 0);
+    }
+
+    /// Of relations, only permanent tables have a type in the catalog.
+    private static SqlType rowTypeOf(Relation relation) {
+        return relation instanceof TableDescriptor table
+                        && !Schema.isTemporary(table.schema())
+                        && !table.visibleColumns().isEmpty()
+                ? table.rowType().type()
+                : SqlType.RECORD;
     }
 
     /// Rows under the names of a relation, whose columns are computed from them.
@@ -332,7 +402,8 @@ public final class FromBinder {
                             column.name(),
                             column.value().type(),
                             relation.oid(),
-                            outputs.size() + 1));
+                            outputs.size() + 1,
+                            column.declared()));
         }
         Item item =
                 named(
@@ -363,8 +434,14 @@ public final class FromBinder {
     }
 
     private Item subquery(TableExpression.Subquery subquery, Scope base) {
-        BoundRel bound = queries.bind(subquery.query(), base, true);
-        return named(bound, "", subquery.alias(), null);
+        TableExpression.TableAlias alias = subquery.alias();
+        Derived derived =
+                derived(
+                        queries,
+                        subquery.query(),
+                        base,
+                        locks.of(alias == null ? "" : alias.name().text()));
+        return named(derived.rows(), "", alias, null).withLocks(derived.locks());
     }
 
     Item named(
@@ -405,7 +482,9 @@ public final class FromBinder {
                             new Expr.ColumnRef(i, column.type()),
                             column.tableOid(),
                             column.columnNumber(),
-                            name.isEmpty() ? null : name));
+                            name.isEmpty() ? null : name,
+                            null,
+                            column.declared()));
         }
         List<Scope.Table> tables =
                 name.isEmpty()
@@ -432,7 +511,9 @@ public final class FromBinder {
         }
         List<Scope.Column> columns = new ArrayList<>(left.columns());
         columns.addAll(shifted.columns());
-        return new Item(rel, tables, columns);
+        List<LockTarget> targets = new ArrayList<>(left.locks());
+        targets.addAll(shifted.locks());
+        return new Item(rel, tables, columns, List.of(), targets);
     }
 
     /// The names of an item whose row begins at a slot further right.
@@ -445,7 +526,8 @@ public final class FromBinder {
                 item.columns().stream()
                         .map(column -> column.mapped(expr -> Exprs.shift(expr, by)))
                         .toList(),
-                item.lateral());
+                item.lateral(),
+                item.locks().stream().map(lock -> lock.withKeySlot(lock.keySlot() + by)).toList());
     }
 
     static void checkNames(Item left, Item right, int position) {

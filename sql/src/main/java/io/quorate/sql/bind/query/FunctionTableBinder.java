@@ -2,6 +2,7 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
@@ -16,6 +17,7 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.TableExpression;
@@ -26,6 +28,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// Functions in FROM: each gives one column, or those of its records.
 final class FunctionTableBinder {
@@ -40,6 +43,14 @@ final class FunctionTableBinder {
     Item bind(TableExpression.FunctionTable table, Scope base) {
         ExpressionBinder expressions = new ExpressionBinder(binding, base, Place.FROM);
         List<TableExpression.TableFunction> functions = table.calls();
+        if (functions != table.functions() && !table.functions().getFirst().columns().isEmpty()) {
+            throw Errors.error(
+                            ErrorCode.SYNTAX_ERROR,
+                            "UNNEST() with multiple arguments cannot have a column definition list",
+                            table.position())
+                    .withHint(
+                            "Use separate UNNEST() calls inside ROWS FROM(), and attach a column definition list to each one.");
+        }
         TableExpression.TableAlias alias = table.alias();
         List<Expr> calls = new ArrayList<>();
         List<Expr> values = new ArrayList<>();
@@ -62,11 +73,14 @@ final class FunctionTableBinder {
                         columns);
                 continue;
             }
-            List<RowTypes.Field> fields = fields(function, call);
+            if (!function.columns().isEmpty()) {
+                addDefined(function.columns(), row, expressions, values, columns);
+                continue;
+            }
+            List<RowTypes.Field> fields =
+                    Objects.requireNonNullElse(RowTypes.fieldsOf(call.type()), List.of());
             if (!fields.isEmpty()) {
-                boolean defined = !function.columns().isEmpty();
-                values.addAll(
-                        defined ? FieldAccess.ofJson(row, fields) : FieldAccess.all(row, fields));
+                values.addAll(FieldAccess.all(row, fields));
                 fields.forEach(
                         field -> columns.add(OutputColumn.computed(field.name(), field.type())));
                 continue;
@@ -90,15 +104,25 @@ final class FunctionTableBinder {
         boolean plain = values.stream().allMatch(Expr.ColumnRef.class::isInstance);
         BoundRel bound = new BoundRel(plain ? rel : new Rel.Project(rel, values), columns);
         Item item = from.named(bound, name, alias, null);
-        boolean single = functions.size() == 1 && !table.ordinality();
-        return single && calls.getFirst().type().kind() != TypeKind.RECORD ? valued(item) : item;
+        return functions.size() == 1 && !table.ordinality()
+                ? valued(item, calls.getFirst().type())
+                : item;
     }
 
-    /// The table's name means the value of its only column.
-    private static Item valued(Item item) {
-        List<Scope.Table> tables =
-                item.tables().stream().map(table -> table.withWhole(Scope.WholeRow.VALUE)).toList();
-        return new Item(item.rel(), tables, item.columns(), item.lateral());
+    /// The name of a single function's table means the function's result.
+    private static Item valued(Item item, SqlType result) {
+        Scope.Table table = item.tables().getFirst();
+        if (result.kind() != TypeKind.RECORD) {
+            return item.withNames(List.of(table.withWhole(Scope.WholeRow.VALUE)), item.columns());
+        }
+        // A stored query keeps the attributes that the type had then.
+        boolean complete =
+                !result.fields().isEmpty()
+                        && table.row().stream()
+                                .map(column -> column.expr().type())
+                                .toList()
+                                .equals(result.fields().stream().map(SqlType.Field::type).toList());
+        return complete ? item.withNames(List.of(table.withRowType(result)), item.columns()) : item;
     }
 
     private static Expression written(TableExpression.TableFunction function) {
@@ -138,16 +162,32 @@ final class FunctionTableBinder {
         return call;
     }
 
-    /// Of the records that the function answers; none where it answers plain values.
-    private static List<RowTypes.Field> fields(TableExpression.TableFunction function, Expr call) {
-        if (function.columns().isEmpty()) {
-            List<RowTypes.Field> fields = RowTypes.fieldsOf(call.type());
-            return fields == null ? List.of() : fields;
+    /// Adds the columns of a column definition list.
+    private void addDefined(
+            List<TableExpression.ColumnType> definitions,
+            Expr row,
+            ExpressionBinder expressions,
+            List<Expr> values,
+            List<OutputColumn> columns) {
+        List<RowTypes.Field> fields = new ArrayList<>();
+        for (TableExpression.ColumnType column : definitions) {
+            if (column.collation() != null) {
+                ExpressionBinder.requireKnown(column.collation(), column.position());
+            }
+            fields.add(new RowTypes.Field(column.name().text(), expressions.type(column.type())));
         }
-        return function.columns().stream()
-                .map(column ->
-                        new RowTypes.Field(column.name().text(), TypeBinder.resolve(column.type())))
-                .toList();
+        List<Expr> defined = FieldAccess.defined(row, fields);
+        for (int i = 0; i < fields.size(); i++) {
+            OutputColumn column = OutputColumn.computed(fields.get(i).name(), fields.get(i).type());
+            if (TypeBinder.made(definitions.get(i).type(), binding.context())
+                    instanceof DomainType domain) {
+                values.add(new Domains(binding).checked(defined.get(i), domain));
+                columns.add(column.withDeclared(DeclaredType.ofDomain(domain.oid())));
+            } else {
+                values.add(defined.get(i));
+                columns.add(column);
+            }
+        }
     }
 
     private static void refuseDefinitions(TableExpression.FunctionTable table) {

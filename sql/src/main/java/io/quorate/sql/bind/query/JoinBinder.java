@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel.JoinKind;
@@ -112,16 +113,17 @@ final class JoinBinder {
         List<Scope.Column> columns = new ArrayList<>(merged);
         columns.addAll(restLeft);
         columns.addAll(restRight);
-        return new Item(joined.rel(), joined.tables(), columns);
+        return joined.withNames(joined.tables(), columns);
     }
 
     private Scope.Column merged(JoinKind kind, Scope.Column left, Scope.Column right, Name name) {
         int position = name.position();
         List<SqlType> types = List.of(left.expr().type(), right.expr().type());
-        SqlType common = Errors.at(position, () -> CommonType.select(types, "JOIN/USING"));
+        SqlType common = coercer.commonType(types, "JOIN/USING", position);
         SqlType type = common.withTypmod(CommonType.typmod(types, common));
         Expr first = coercer.toCommon(left.expr(), type, "JOIN/USING", position);
         Expr second = coercer.toCommon(right.expr(), type, "JOIN/USING", position);
+        DeclaredType declared = DeclaredType.common(List.of(left.declared(), right.declared()));
         return switch (kind) {
             case INNER, LEFT, SEMI, ANTI ->
                     new Scope.Column(
@@ -130,7 +132,8 @@ final class JoinBinder {
                             left.tableOid(),
                             left.number(),
                             left.table(),
-                            first == left.expr() ? left.origin() : null);
+                            first == left.expr() ? left.origin() : null,
+                            declared);
             case RIGHT ->
                     new Scope.Column(
                             name.text(),
@@ -138,14 +141,17 @@ final class JoinBinder {
                             right.tableOid(),
                             right.number(),
                             right.table(),
-                            second == right.expr() ? right.origin() : null);
+                            second == right.expr() ? right.origin() : null,
+                            declared);
             case FULL ->
                     new Scope.Column(
                             name.text(),
                             new Expr.Coalesce(List.of(first, second), type),
                             0,
                             0,
-                            null);
+                            null,
+                            null,
+                            declared);
         };
     }
 
@@ -204,7 +210,6 @@ final class JoinBinder {
                                     : column.name(),
                             name));
         }
-        return new Item(
-                joined.rel(), List.of(new Scope.Table(name, null, columns, null, -1)), columns);
+        return joined.withNames(List.of(new Scope.Table(name, null, columns, null, -1)), columns);
     }
 }

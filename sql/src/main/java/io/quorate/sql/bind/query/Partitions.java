@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Scope;
@@ -31,9 +32,13 @@ public final class Partitions {
         List<Target.Seen> columns = new ArrayList<>();
         for (ColumnDescriptor column : part.columns()) {
             int slot = table.positionOf(column.id());
-            columns.add(new Target.Seen(column.name(), new Expr.ColumnRef(slot, column.type())));
+            columns.add(
+                    new Target.Seen(
+                            column.name(),
+                            new Expr.ColumnRef(slot, column.type()),
+                            DeclaredType.ofDomain(column.domain())));
         }
-        return new Target(table, part, columns, List.of(fits), List.of(fits), false, false);
+        return new Target(table, part, columns, List.of(fits), List.of(fits), 0, false);
     }
 
     /// A row that no partition takes is refused.

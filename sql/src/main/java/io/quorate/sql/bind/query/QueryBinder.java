@@ -2,6 +2,7 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.OutputColumn;
@@ -46,6 +47,12 @@ public final class QueryBinder {
     /// @param scope of the place where the query stands, without names of FROM
     /// @param settled whether columns of unknown type become text; otherwise who asked gives them a type
     public BoundRel bind(Query query, Scope scope, boolean settled) {
+        return bind(query, scope, settled, null);
+    }
+
+    /// @param lock of a locking clause further out, for a subquery in FROM or a view
+    BoundRel bind(Query query, Scope scope, boolean settled, RowLocks.@Nullable Lock lock) {
+        RowLocks locks = new RowLocks(query, lock, binding);
         CommonTables commonTables = new CommonTables(binding, this, scope);
         Scope inner = commonTables.define(query.with());
         if (query.withTies()) {
@@ -54,13 +61,15 @@ public final class QueryBinder {
         BoundRel body =
                 switch (query.body()) {
                     case Query.Select select ->
-                            new SelectBinder(binding, this).bind(select, query, inner, settled);
+                            new SelectBinder(binding, this, locks)
+                                    .bind(select, query, inner, settled);
                     case Query.Values values -> {
-                        refuseLocking(query, "VALUES");
+                        // A clause further out finds nothing to lock here.
+                        new RowLocks(query, null, binding).refuseWith("VALUES");
                         yield sorted(values(values, inner, settled), query, false);
                     }
                     case Query.SetOperation operation -> {
-                        refuseLocking(query, "UNION/INTERSECT/EXCEPT");
+                        locks.refuseWith("UNION/INTERSECT/EXCEPT");
                         yield sorted(setOperation(operation, inner, settled), query, true);
                     }
                 };
@@ -73,6 +82,9 @@ public final class QueryBinder {
         Scope scope = around.scope();
         Closure closure = new Closure(scope, around.place());
         BoundRel bound = bind(query, Scope.empty(closure, scope.commonTables()), true);
+        if (bound.columns().size() == 1) {
+            binding.declare(query, bound.columns().getFirst().declared());
+        }
         List<Expr> arguments = closure.argumentsOf(bound.rel());
         return new Expr.Subquery(
                 kind,
@@ -175,9 +187,10 @@ public final class QueryBinder {
 
     private BoundRel values(Query.Values values, Scope scope, boolean settled) {
         ExpressionBinder expressions = new ExpressionBinder(binding, scope, Place.VALUES);
-        int width = values.rows().getFirst().elements().size();
+        List<Compound.Row> expanded = values.rows().stream().map(expressions::expanded).toList();
+        int width = expanded.getFirst().elements().size();
         List<List<Expr>> rows = new ArrayList<>();
-        for (Compound.Row row : values.rows()) {
+        for (Compound.Row row : expanded) {
             if (row.elements().size() != width) {
                 throw Errors.error(
                         ErrorCode.SYNTAX_ERROR,
@@ -196,10 +209,15 @@ public final class QueryBinder {
             List<SqlType> ofColumn = rows.stream().map(row -> row.get(column).type()).toList();
             SqlType type = commonType(ofColumn, settled, "VALUES", values.position());
             types.add(type);
-            columns.add(OutputColumn.computed("column" + (i + 1), type));
+            DeclaredType declared =
+                    DeclaredType.common(
+                            expanded.stream()
+                                    .map(row -> binding.declaredType(row.elements().get(column)))
+                                    .toList());
+            columns.add(OutputColumn.computed("column" + (i + 1), type).withDeclared(declared));
             for (int r = 0; r < rows.size(); r++) {
                 List<Expr> row = new ArrayList<>(rows.get(r));
-                Expression written = values.rows().get(r).elements().get(i);
+                Expression written = expanded.get(r).elements().get(i);
                 row.set(
                         i,
                         type.sameTypeAs(SqlType.UNKNOWN)
@@ -211,13 +229,12 @@ public final class QueryBinder {
         return new BoundRel(new Rel.Values(types, rows), columns);
     }
 
-    private static SqlType commonType(
-            List<SqlType> types, boolean settled, String context, int position) {
+    private SqlType commonType(List<SqlType> types, boolean settled, String context, int position) {
         boolean unknown = types.stream().allMatch(type -> type.sameTypeAs(SqlType.UNKNOWN));
         if (unknown && !settled) {
             return SqlType.UNKNOWN;
         }
-        SqlType common = Errors.at(position, () -> CommonType.select(types, context));
+        SqlType common = coercer.commonType(types, context, position);
         return common.withTypmod(CommonType.typmod(types, common));
     }
 
@@ -255,15 +272,23 @@ public final class QueryBinder {
             }
             branches.add(toTypes(right, types, name, position));
             run = operation;
+            List<OutputColumn> before = columns;
             columns = new ArrayList<>();
             for (int i = 0; i < types.size(); i++) {
-                columns.add(OutputColumn.computed(first.columns().get(i).name(), types.get(i)));
+                DeclaredType declared =
+                        DeclaredType.common(
+                                List.of(
+                                        before.get(i).declared(),
+                                        right.columns().get(i).declared()));
+                columns.add(
+                        OutputColumn.computed(before.get(i).name(), types.get(i))
+                                .withDeclared(declared));
             }
         }
         return new BoundRel(balanced(run, branches), columns);
     }
 
-    private static List<SqlType> commonTypes(
+    private List<SqlType> commonTypes(
             Query.SetOperation operation,
             List<OutputColumn> left,
             List<OutputColumn> right,
@@ -383,14 +408,5 @@ public final class QueryBinder {
                     position);
         }
         return coerced;
-    }
-
-    private static void refuseLocking(Query query, String what) {
-        if (!query.locking().isEmpty()) {
-            throw Errors.error(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "FOR UPDATE is not allowed with " + what,
-                    query.locking().getFirst().position());
-        }
     }
 }

@@ -5,7 +5,9 @@ import io.quorate.sql.bind.query.FromBinder.Item;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.StoredQuery.Source;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableExpression.TableAlias;
@@ -34,7 +36,7 @@ final class RangeTable {
             Function<TableReference, Item> scan) {
         Source source = binding.source(BoundSql.id(reference.name()));
         if (source == null) {
-            return scan.apply(reference);
+            return withOwnRowNames(scan.apply(reference), reference, relation);
         }
         TableAlias alias = reference.alias();
         Item item =
@@ -48,7 +50,7 @@ final class RangeTable {
         Scope.Table table = item.tables().getFirst();
         String name = alias == null ? source.name() : alias.name().text();
         List<Name> aliases = alias == null ? List.of() : alias.columns();
-        List<Scope.Column> row = new ArrayList<>(table.columns());
+
         List<Scope.Column> columns = new ArrayList<>();
         int[] positions = Sources.positions(source, relation);
         for (int i = 0; i < positions.length; i++) {
@@ -61,16 +63,35 @@ final class RangeTable {
                 continue;
             }
             columns.add(table.columns().get(positions[i]).renamed(column, name));
-            if (i < aliases.size()) {
-                row.set(positions[i], columns.getLast());
-            }
         }
-        return new Item(
-                item.rel(),
+        return item.withNames(
                 List.of(
                         table.withNames(
-                                name, alias == null ? source.schema() : null, columns, row)),
+                                name,
+                                alias == null ? source.schema() : null,
+                                columns,
+                                table.row())),
                 columns);
+    }
+
+    /// The whole row of a relation keeps its field names under column aliases.
+    private static Item withOwnRowNames(Item item, TableReference reference, Relation relation) {
+        TableAlias alias = reference.alias();
+        if (alias == null || alias.columns().isEmpty()) {
+            return item;
+        }
+        Scope.Table table = item.tables().getFirst();
+        List<? extends RelationColumn> own =
+                relation instanceof TableDescriptor stored
+                        ? stored.visibleColumns()
+                        : relation.columns();
+        List<Scope.Column> row = new ArrayList<>();
+        for (Scope.Column column : table.row()) {
+            row.add(column.renamed(own.get(row.size()).name(), table.alias()));
+        }
+        return item.withNames(
+                List.of(table.withNames(table.alias(), table.schema(), table.columns(), row)),
+                item.columns());
     }
 
     /// Records a named item, and gives its columns their origin.
@@ -95,12 +116,10 @@ final class RangeTable {
                 table.hidden().stream()
                         .map(column -> column.withOrigin(new RangeEntry.Origin(entry, -1)))
                         .toList();
-        return new Item(
-                item.rel(),
+        return item.withNames(
                 List.of(
                         table.withNames(table.alias(), table.schema(), columns, row)
                                 .withHidden(hidden)),
-                columns,
-                item.lateral());
+                columns);
     }
 }

@@ -1,8 +1,8 @@
 package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
-import io.quorate.region.api.RowLock;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.LockTarget;
@@ -17,15 +17,16 @@ import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.bind.scope.Windowing;
-import io.quorate.sql.catalog.RightsDescriptor.Right;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SortItem;
-import io.quorate.txn.api.WaitPolicy;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,12 @@ import org.jspecify.annotations.Nullable;
 final class SelectBinder {
     private final Binding binding;
     private final QueryBinder queries;
+    private final RowLocks locks;
     private final Coercer coercer;
     private final Windows windows = new Windows();
 
-    SelectBinder(Binding binding, QueryBinder queries) {
+    SelectBinder(Binding binding, QueryBinder queries, RowLocks locks) {
+        this.locks = locks;
         this.binding = binding;
         this.queries = queries;
         this.coercer = new Coercer(binding);
@@ -61,11 +64,12 @@ final class SelectBinder {
                     "SELECT ... INTO is not allowed here",
                     select.into().position());
         }
-        boolean locks = !query.locking().isEmpty();
+
         FromBinder.Item from =
                 new FromBinder(binding, queries, locks)
                         .bind(FromBinder.Item.NOTHING, select.from(), base);
         Scope scope = from.scope(base);
+        locks.checkNames(scope);
         Rel rel = from.rel();
         Expression where = select.where();
         if (where != null) {
@@ -95,8 +99,9 @@ final class SelectBinder {
                         || having != null
                         || expressions(block).anyMatch(Grouping::hasAggregate);
         boolean windowed = expressions(block).anyMatch(Windowing::hasWindow);
-        if (locks) {
-            refuseLocking(select, grouped, windowed, query.locking().getFirst().position());
+        String unlockable = unlockableClause(select, grouped, windowed);
+        if (unlockable != null) {
+            locks.refuseWith(unlockable);
         }
         if (grouped) {
             Grouping grouping = new Grouping(binding, scope, groupBy);
@@ -117,7 +122,7 @@ final class SelectBinder {
             rel = windowing.relation(rel);
             block = mapped(block, windowing::windowed);
         }
-        return projected(select, query, rel, block, scope);
+        return projected(select, query, rel, block, unlockable == null ? from.locks() : List.of());
     }
 
     private ExpressionBinder expressions(Scope scope, Place place) {
@@ -127,21 +132,66 @@ final class SelectBinder {
     /// One empty set without the clause.
     private List<List<Expr>> groupBy(Query.Select select, List<Output> outputs, Scope scope) {
         Query.GroupBy groupBy = select.groupBy();
-        return groupBy == null
-                ? List.of(List.of())
-                : new GroupingElements(each -> group(each, outputs, scope)).sets(groupBy);
+        if (groupBy == null) {
+            return List.of(List.of());
+        }
+        boolean plain =
+                groupBy.elements().stream()
+                        .allMatch(Query.GroupingElement.Simple.class::isInstance);
+        List<Output> written = List.copyOf(outputs);
+        Map<Expr, List<Integer>> named = new HashMap<>();
+        return new GroupingElements(
+                        each -> {
+                            int output = groupedOutput(each, written, scope);
+                            Expr key = group(each, output, written, scope);
+                            return plain
+                                    ? key
+                                    : separated(
+                                            key,
+                                            output < 0 ? indexOf(key, written) : output,
+                                            outputs,
+                                            named);
+                        })
+                .sets(groupBy);
     }
 
-    /// A number, a column of FROM, an output's name, or any expression; in this order.
-    private Expr group(Expression expression, List<Output> outputs, Scope scope) {
-        int position = expression.position();
+    /// Two outputs with the same expression are separate keys of grouping sets: one may be rolled up while the
+    /// other is not. Keys are told apart by equality, so each further one, and its output, gets a wrapper
+    /// that changes no value.
+    ///
+    /// @param named for each expression, the outputs by which it was named so far
+    private static Expr separated(
+            Expr key, int output, List<Output> outputs, Map<Expr, List<Integer>> named) {
+        List<Integer> same = named.computeIfAbsent(key, _ -> new ArrayList<>());
+        if (!same.contains(output)) {
+            same.add(output);
+        }
+        Expr separate = key;
+        for (int i = same.indexOf(output); i > 0 && output >= 0; i--) {
+            separate = new Expr.Coalesce(List.of(separate), key.type());
+            Output before = outputs.get(output);
+            outputs.set(output, new Output(separate, before.column(), before.position()));
+        }
+        return separate;
+    }
+
+    private static int indexOf(Expr expr, List<Output> outputs) {
+        return outputs.stream().map(Output::expr).toList().indexOf(expr);
+    }
+
+    /// The output that a key means by its number, or by a name that no column of FROM has; else -1.
+    private static int groupedOutput(Expression expression, List<Output> outputs, Scope scope) {
         int number = Selection.outputNumber(expression, outputs.size(), "GROUP BY");
         String name = Selection.bareName(expression);
-        if (number < 0
-                && name != null
-                && scope.columns().stream().noneMatch(column -> column.name().equals(name))) {
-            number = slotByName(name, outputs, "GROUP BY", position);
-        }
+        return number < 0
+                        && name != null
+                        && scope.columns().stream().noneMatch(column -> column.name().equals(name))
+                ? slotByName(name, outputs, "GROUP BY", expression.position())
+                : number;
+    }
+
+    private Expr group(Expression expression, int number, List<Output> outputs, Scope scope) {
+        int position = expression.position();
         Expr bound =
                 number >= 0
                         ? outputs.get(number).expr()
@@ -159,7 +209,7 @@ final class SelectBinder {
                     "window functions are not allowed in GROUP BY",
                     place);
         }
-        Selection.refuseSets(List.of(List.of(bound)), "GROUP BY", position);
+
         Expr key = coercer.settled(bound, position);
         Sorting.requireEquality(key.type(), place);
         return key;
@@ -243,7 +293,7 @@ final class SelectBinder {
     }
 
     private BoundRel projected(
-            Query.Select select, Query query, Rel input, Block block, Scope scope) {
+            Query.Select select, Query query, Rel input, Block block, List<LockTarget> locked) {
         List<Expr> expressions = new ArrayList<>();
         block.outputs().forEach(output -> expressions.add(output.expr()));
         int visible = expressions.size();
@@ -279,8 +329,22 @@ final class SelectBinder {
                 }
             }
         }
-        List<LockTarget> targets = lockTargets(query, scope, expressions);
-        Rel rel = projection(input, expressions);
+        List<LockTarget> targets = new ArrayList<>();
+        for (LockTarget target : locked) {
+            targets.add(
+                    target.withKeySlot(
+                            slotOf(
+                                    new Expr.ColumnRef(target.keySlot(), SqlType.BYTEA),
+                                    expressions)));
+        }
+        boolean setsLast =
+                !distinctOn.isEmpty()
+                        && !keys.isEmpty()
+                        && keys.stream()
+                                .noneMatch(key -> SetFunctions.occurIn(expressions.get(key.slot())))
+                        && expressions.stream().anyMatch(SetFunctions::occurIn);
+        List<Expr> postponed = setsLast ? postponeSets(expressions, visible) : null;
+        Rel rel = SetFunctions.project(input, expressions);
         if (isPlainDistinct(select)) {
             List<Integer> all = new ArrayList<>();
             for (int i = 0; i < visible; i++) {
@@ -299,7 +363,9 @@ final class SelectBinder {
         if (!targets.isEmpty()) {
             rel = new Rel.LockRows(rel, targets);
         }
-        if (expressions.size() > visible) {
+        if (postponed != null) {
+            rel = SetFunctions.project(rel, postponed);
+        } else if (expressions.size() > visible) {
             rel = new Rel.Project(rel, BoundRel.references(rel).subList(0, visible));
         }
         List<OutputColumn> columns = block.outputs().stream().map(Output::column).toList();
@@ -332,98 +398,41 @@ final class SelectBinder {
         }
     }
 
-    /// The projection; sets in it are spread out first.
-    private static Rel projection(Rel input, List<Expr> expressions) {
-        if (expressions.stream().noneMatch(Selection::containsSet)) {
-            return new Rel.Project(input, List.copyOf(expressions));
-        }
-        List<Expr> spread = new ArrayList<>(BoundRel.references(input));
-        List<Expr> above = new ArrayList<>();
-        for (Expr expr : expressions) {
-            above.add(withoutSets(expr, spread));
-        }
-        return new Rel.Project(new Rel.ProjectSet(input, spread), above);
-    }
-
-    private static Expr withoutSets(Expr expr, List<Expr> spread) {
-        if (expr instanceof Expr.Call call && call.callee().returnsSet()) {
-            Selection.refuseSets(List.of(call.children()), "set-returning functions", 0);
-            spread.add(call);
-            return new Expr.ColumnRef(spread.size() - 1, call.type());
-        }
-        List<Expr> children = expr.children();
-        return children.isEmpty()
-                ? expr
-                : expr.withChildren(
-                        children.stream().map(child -> withoutSets(child, spread)).toList());
-    }
-
-    private List<LockTarget> lockTargets(Query query, Scope scope, List<Expr> expressions) {
-        List<LockTarget> targets = new ArrayList<>();
-        for (Query.Locking locking : query.locking()) {
-            WaitPolicy wait =
-                    switch (locking.waiting()) {
-                        case BLOCK -> WaitPolicy.WAIT;
-                        case NOWAIT -> WaitPolicy.NOWAIT;
-                        case SKIP_LOCKED -> WaitPolicy.SKIP_LOCKED;
-                    };
-            RowLock mode =
-                    switch (locking.strength()) {
-                        case KEY_SHARE -> RowLock.KEY_SHARE;
-                        case SHARE -> RowLock.SHARE;
-                        case NO_KEY_UPDATE -> RowLock.NO_KEY_UPDATE;
-                        case UPDATE -> RowLock.UPDATE;
-                    };
-            for (Scope.Table table : lockedTables(locking, scope)) {
-                if (table.table() != null && table.keySlot() >= 0) {
-                    binding.needs(Right.UPDATE, table.relation(), 0);
-                    Expr key =
-                            new Expr.ColumnRef(table.keySlot(), io.quorate.sql.type.SqlType.BYTEA);
-                    targets.add(
-                            new LockTarget(table.table(), slotOf(key, expressions), mode, wait));
-                }
+    /// Takes the set-returning outputs out of the projection below a sort, which passes on the columns
+    /// that they read instead. Returns the outputs over the sorted rows.
+    private static List<Expr> postponeSets(List<Expr> expressions, int visible) {
+        List<Expr> outputs = new ArrayList<>();
+        for (int slot = 0; slot < visible; slot++) {
+            Expr output = expressions.get(slot);
+            if (SetFunctions.occurIn(output)) {
+                expressions.set(slot, Expr.Constant.nullOf(output.type()));
+                outputs.add(
+                        Exprs.rewrite(
+                                output,
+                                each ->
+                                        each instanceof Expr.ColumnRef
+                                                ? new Expr.ColumnRef(
+                                                        slotOf(each, expressions), each.type())
+                                                : each));
+            } else {
+                outputs.add(new Expr.ColumnRef(slot, output.type()));
             }
         }
-        return targets;
+        return outputs;
     }
 
-    private static List<Scope.Table> lockedTables(Query.Locking locking, Scope scope) {
-        if (locking.tables().isEmpty()) {
-            return scope.tables();
+    /// What keeps the block's rows from being those of its tables; null if nothing does.
+    private static @Nullable String unlockableClause(
+            Query.Select select, boolean grouped, boolean windowed) {
+        if (select.distinct() != null) {
+            return "DISTINCT clause";
         }
-        List<Scope.Table> tables = new ArrayList<>();
-        for (QualifiedName name : locking.tables()) {
-            Scope.Table table = scope.findHere(null, name.last(), name.position());
-            if (table == null) {
-                throw Errors.error(
-                        ErrorCode.UNDEFINED_TABLE,
-                        "relation \""
-                                + name.last()
-                                + "\" in FOR UPDATE clause not found in FROM clause",
-                        name.position());
-            }
-            tables.add(table);
+        if (select.groupBy() != null) {
+            return "GROUP BY clause";
         }
-        return tables;
-    }
-
-    private static void refuseLocking(
-            Query.Select select, boolean grouped, boolean windowed, int position) {
-        String clause =
-                select.distinct() != null
-                        ? "DISTINCT clause"
-                        : select.groupBy() != null
-                                ? "GROUP BY clause"
-                                : select.having() != null
-                                        ? "HAVING clause"
-                                        : grouped
-                                                ? "aggregate functions"
-                                                : windowed ? "window functions" : null;
-        if (clause != null) {
-            throw Errors.error(
-                    ErrorCode.FEATURE_NOT_SUPPORTED,
-                    "FOR UPDATE is not allowed with " + clause,
-                    position);
+        if (select.having() != null) {
+            return "HAVING clause";
         }
+        return grouped ? "aggregate functions" : windowed ? "window functions" : null;
     }
 }

@@ -3,13 +3,13 @@ package io.quorate.sql.bind.query;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.type.RowTypes;
@@ -51,19 +51,29 @@ public final class Selection {
     private static List<Output> fields(
             Expression.Indirection written, ExpressionBinder expressions) {
         int position = written.position();
-        Expr value = expressions.bind(written.base());
-        if (written.accessors().size() == 1 && value instanceof Expr.Row row) {
-            return columns(row, position);
-        }
-        List<RowTypes.Field> fields = RowTypes.fieldsOf(value.type());
-        if (written.accessors().size() > 1 || fields == null) {
+        if (written.accessors().size() > 1) {
             throw Errors.unsupported("the fields of such a value", position);
         }
+        Expr value = expressions.bind(written.base());
+        Scope.Table table = expressions.rows().tableOf(written.base());
+        if (table != null) {
+            return star(new Expression.Star(List.of(table.alias()), position), expressions);
+        }
+        if (value instanceof Expr.Row row) {
+            return columns(row, position);
+        }
         List<Output> outputs = new ArrayList<>();
-        List<Expr> values = FieldAccess.all(value, fields);
-        for (int i = 0; i < fields.size(); i++) {
-            OutputColumn column = OutputColumn.computed(fields.get(i).name(), fields.get(i).type());
-            outputs.add(new Output(values.get(i), column, position));
+        for (OutputColumn field :
+                RowBinder.fieldsOf(
+                        value, expressions.binding().declaredType(written.base()), position)) {
+            outputs.add(
+                    new Output(
+                            FieldAccess.at(
+                                    value,
+                                    outputs.size(),
+                                    new RowTypes.Field(field.name(), field.type())),
+                            field,
+                            position));
         }
         return outputs;
     }
@@ -85,10 +95,12 @@ public final class Selection {
         if (item.expression() instanceof Expression.ColumnReference reference) {
             Scope.Column column = expressions.lookup(reference);
             if (column != null) {
-                return new OutputColumn(name, expr.type(), column.tableOid(), column.number());
+                return new OutputColumn(
+                        name, expr.type(), column.tableOid(), column.number(), column.declared());
             }
         }
-        return OutputColumn.computed(name, expr.type());
+        return OutputColumn.computed(name, expr.type())
+                .withDeclared(expressions.binding().declaredType(item.expression()));
     }
 
     private static List<Output> star(Expression.Star star, ExpressionBinder expressions) {
@@ -105,7 +117,11 @@ public final class Selection {
                     new Output(
                             expr,
                             new OutputColumn(
-                                    column.name(), expr.type(), column.tableOid(), column.number()),
+                                    column.name(),
+                                    expr.type(),
+                                    column.tableOid(),
+                                    column.number(),
+                                    column.declared()),
                             star.position()));
         }
         return outputs;
@@ -184,16 +200,10 @@ public final class Selection {
                 : null;
     }
 
-    /// Whether a set stands somewhere in the expression.
-    static boolean containsSet(Expr expr) {
-        return Exprs.any(
-                expr, each -> each instanceof Expr.Call call && call.callee().returnsSet());
-    }
-
     public static void refuseSets(List<List<Expr>> rows, String place, int position) {
         for (List<Expr> row : rows) {
             for (Expr expr : row) {
-                if (containsSet(expr)) {
+                if (SetFunctions.occurIn(expr)) {
                     throw Errors.error(
                             ErrorCode.FEATURE_NOT_SUPPORTED,
                             "set-returning functions are not allowed in " + place,

@@ -5,23 +5,18 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
-import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.WrittenArguments;
 import io.quorate.sql.function.array.ArraySlice;
-import io.quorate.sql.function.array.PartAssignment;
-import io.quorate.sql.function.array.SliceAssignment;
 import io.quorate.sql.function.registry.Args;
-import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Expression.Accessor;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.StringTypes;
-import io.quorate.sql.type.TypeCategory;
 import io.quorate.sql.type.TypeKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,7 +28,6 @@ public final class SubscriptBinder {
     /// Slices have no oid of their own; below this one each says which bounds are given.
     private static final int SLICE_OID = -1000;
 
-    private static final int ASSIGNMENT_OID = -999;
     private static final int NAME_BYTE_OID = -998;
     private static final int NAME_BYTES = 64;
 
@@ -46,11 +40,6 @@ public final class SubscriptBinder {
     }
 
     Expr bind(Expr value, List<Accessor> accessors, int position) {
-        for (Accessor accessor : accessors) {
-            if (accessor instanceof Accessor.Field || accessor instanceof Accessor.AllFields) {
-                throw Errors.unsupported("access to a field of a value", accessor.position());
-            }
-        }
         if (value.type().kind() == TypeKind.JSONB) {
             return path(value, accessors, position);
         }
@@ -103,121 +92,24 @@ public final class SubscriptBinder {
         return new Expr.Call(callee, List.of(name, index));
     }
 
-    /// What a column is after `SET column[…] = value`, or with a value given to a part of it.
-    public Expr assigned(Expr column, DataStatement.Target target, Expr value) {
-        return assigned(column, target.accessors(), target, value);
-    }
-
-    private Expr assigned(
-            Expr whole, List<Accessor> accessors, DataStatement.Target target, Expr value) {
-        SqlType type = whole.type();
-        boolean isSlice = accessors.stream().anyMatch(Accessor.Slice.class::isInstance);
-        if (accessors.getFirst() instanceof Accessor.Field field) {
-            return withField(whole, field, accessors, target, value);
+    /// How many subscripts stand before the next field. At least one must.
+    public static int leadingSubscripts(List<Accessor> accessors) {
+        int count = 0;
+        while (count < accessors.size()
+                && (accessors.get(count) instanceof Accessor.Index
+                        || accessors.get(count) instanceof Accessor.Slice)) {
+            count++;
         }
-        boolean json = type.kind() == TypeKind.JSONB;
-        SqlType element = json ? type : type.elementWithTypmod();
-        if (element == null || !json && !type.isArray()) {
-            throw noSubscripts(type, target.position());
-        }
-        SqlType part = isSlice && !json ? type : element;
-        Expr coerced = coercer.toOrNull(value, part, CastContext.ASSIGNMENT, target.position());
-        if (coerced == null) {
+        if (count == 0) {
             throw Errors.error(
-                            ErrorCode.DATATYPE_MISMATCH,
-                            "subscripted assignment to \""
-                                    + target.column().text()
-                                    + "\" requires type "
-                                    + part.format()
-                                    + " but expression is of type "
-                                    + value.type().format(),
-                            target.position())
-                    .withHint("You will need to rewrite or cast the expression.");
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "row expansion via \"*\" is not supported here",
+                    accessors.getFirst().position());
         }
-        List<Expr> children = new ArrayList<>(List.of(whole, coerced));
-        Implementation implementation;
-        if (json) {
-            children.add(steps(accessors, target.position()));
-            implementation = PartAssignment.ofJson(beginsWithNumber(target));
-        } else if (isSlice) {
-            int given = bounds(accessors, children);
-            implementation = new SliceAssignment(element.withTypmod(-1), accessors.size(), given);
-        } else {
-            for (Accessor accessor : accessors) {
-                if (!(accessor instanceof Accessor.Index index)) {
-                    throw Errors.unsupported(
-                            "an assignment to such a part of a column", accessor.position());
-                }
-                children.add(subscript(index.index()));
-            }
-            implementation = PartAssignment.ofArray(element.withTypmod(-1));
-        }
-        Callee callee =
-                new Callee(
-                        ASSIGNMENT_OID,
-                        "assigned",
-                        null,
-                        children.stream().map(Expr::type).toList(),
-                        type,
-                        false,
-                        false,
-                        Volatility.IMMUTABLE,
-                        implementation);
-        return new Expr.Call(callee, children);
+        return count;
     }
 
-    /// A record with another value in one field, or in a part of it.
-    private Expr withField(
-            Expr whole,
-            Accessor.Field field,
-            List<Accessor> accessors,
-            DataStatement.Target target,
-            Expr value) {
-        SqlType type = whole.type();
-        String shown = "cannot assign to field \"" + field.name() + "\" of column \"";
-        if (type.fields().isEmpty()) {
-            throw Errors.error(
-                    ErrorCode.DATATYPE_MISMATCH,
-                    shown
-                            + target.column().text()
-                            + "\" because its type "
-                            + type.format()
-                            + " is not a composite type",
-                    target.position());
-        }
-        List<Accessor> rest = accessors.subList(1, accessors.size());
-        List<Expr> children = new ArrayList<>();
-        boolean found = false;
-        for (SqlType.Field each : type.fields()) {
-            Expr old = FieldAccess.of(whole, each.name(), target.position());
-            if (!each.name().equals(field.name())) {
-                children.add(old);
-                continue;
-            }
-            found = true;
-            children.add(
-                    rest.isEmpty()
-                            ? coercer.toColumn(value, each.type(), each.name(), target.position())
-                            : assigned(old, rest, target, value));
-        }
-        if (!found) {
-            throw Errors.error(
-                    ErrorCode.UNDEFINED_COLUMN,
-                    shown
-                            + target.column().text()
-                            + "\" because there is no such column in data type "
-                            + type.format(),
-                    target.position());
-        }
-        return new Expr.Row(children, type);
-    }
-
-    private boolean beginsWithNumber(DataStatement.Target target) {
-        return target.accessors().getFirst() instanceof Accessor.Index index
-                && expressions.bind(index.index()).type().category() == TypeCategory.NUMERIC;
-    }
-
-    private static QuorateException noSubscripts(SqlType type, int position) {
+    public static QuorateException noSubscripts(SqlType type, int position) {
         return Errors.error(
                 ErrorCode.DATATYPE_MISMATCH,
                 "cannot subscript type "
@@ -226,7 +118,7 @@ public final class SubscriptBinder {
                 position);
     }
 
-    private Expr subscript(Expression written) {
+    public Expr subscript(Expression written) {
         return coercer.to(
                 expressions.bind(written),
                 SqlType.INT4,
@@ -254,7 +146,7 @@ public final class SubscriptBinder {
     }
 
     /// Adds the bounds of slices that are written, and says which those are: two bits for each slice.
-    private int bounds(List<Accessor> accessors, List<Expr> children) {
+    public int bounds(List<Accessor> accessors, List<Expr> children) {
         int given = 0;
         for (int i = 0; i < accessors.size(); i++) {
             if (accessors.get(i) instanceof Accessor.Slice slice) {
@@ -293,7 +185,7 @@ public final class SubscriptBinder {
     }
 
     /// Each subscript is a key or the number of an element.
-    private Expr.ArrayOf steps(List<Accessor> accessors, int position) {
+    public Expr.ArrayOf steps(List<Accessor> accessors, int position) {
         List<Expr> steps = new ArrayList<>();
         for (Accessor accessor : accessors) {
             if (!(accessor instanceof Accessor.Index index)) {

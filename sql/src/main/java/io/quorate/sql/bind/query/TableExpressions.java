@@ -113,7 +113,7 @@ public final class TableExpressions {
 
     /// The columns of a table, over its row.
     public Scope scopeOf(TableDescriptor table) {
-        return new FromBinder(binding, new QueryBinder(binding), false)
+        return new FromBinder(binding, new QueryBinder(binding))
                 .scan(table, null, false)
                 .scope(Scope.empty(new Closure(), List.of()));
     }
@@ -134,7 +134,7 @@ public final class TableExpressions {
 
     public Expr check(Expression expression, TableDescriptor table) {
         FromBinder.Item item =
-                new FromBinder(binding, new QueryBinder(binding), false).scan(table, null, false);
+                new FromBinder(binding, new QueryBinder(binding)).scan(table, null, false);
         Scope scope = item.scope(Scope.empty(new Closure(), List.of()));
         Expr condition =
                 new ExpressionBinder(binding, scope, Place.CHECK)

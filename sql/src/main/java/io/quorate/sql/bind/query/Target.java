@@ -2,6 +2,7 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.BoundStatement.BoundCheck;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param columns what can be named, over the table's row
 /// @param conditions that rows satisfy which the views show
 /// @param checks that new rows must satisfy, by the name of the view that asks for them
-/// @param isBarrier whether one of the views is a security barrier
+/// @param belowBarrier how many of the first conditions are those of a security barrier and the views in it
 /// @param isEmpty whether ONLY leaves out the partitions, which hold all the rows; new rows still go there
 public record Target(
         TableDescriptor table,
@@ -31,10 +32,10 @@ public record Target(
         List<Seen> columns,
         List<BoundCheck> conditions,
         List<BoundCheck> checks,
-        boolean isBarrier,
+        int belowBarrier,
         boolean isEmpty) {
     /// A column under the name that it has there.
-    public record Seen(String name, Expr value) {}
+    public record Seen(String name, Expr value, DeclaredType declared) {}
 
     /// What a message calls the change.
     public enum Verb {
@@ -56,9 +57,13 @@ public record Target(
     public static Target of(TableDescriptor table) {
         List<Seen> columns = new ArrayList<>();
         for (ColumnDescriptor column : table.visibleColumns()) {
-            columns.add(new Seen(column.name(), new Expr.ColumnRef(columns.size(), column.type())));
+            columns.add(
+                    new Seen(
+                            column.name(),
+                            new Expr.ColumnRef(columns.size(), column.type()),
+                            DeclaredType.ofDomain(column.domain())));
         }
-        return new Target(table, table, columns, List.of(), List.of(), false, false);
+        return new Target(table, table, columns, List.of(), List.of(), 0, false);
     }
 
     /// The target as `reference` names it, with or without ONLY.
@@ -68,7 +73,7 @@ public record Target(
                         ? part.partition().parts() != null
                         : named == table && table.partitioning() != null;
         return reference.only() && partitioned
-                ? new Target(table, named, columns, conditions, checks, isBarrier, true)
+                ? new Target(table, named, columns, conditions, checks, belowBarrier, true)
                 : this;
     }
 
@@ -100,13 +105,18 @@ public record Target(
         return named instanceof TablePart ? from.withRowKey(item) : item;
     }
 
-    /// A condition that is evaluated only for the rows that the views show, if one of them is a security barrier.
+    /// A condition that is evaluated only for the rows that no security barrier hides.
     public Expr guarded(Expr condition) {
-        if (!isBarrier || conditions.isEmpty()) {
-            return condition;
-        }
-        Expr shown = Exprs.and(conditions.stream().map(BoundCheck::condition).toList());
-        return new Expr.Case(List.of(shown, condition, Expr.Constant.FALSE), condition.type());
+        return belowBarrier == 0
+                ? condition
+                : new Expr.Case(
+                        List.of(visible(), condition, Expr.Constant.FALSE), condition.type());
+    }
+
+    /// What a row satisfies unless a security barrier hides it.
+    public Expr visible() {
+        return Exprs.and(
+                conditions.subList(0, belowBarrier).stream().map(BoundCheck::condition).toList());
     }
 
     /// The number by which privileges know a column that can be named.

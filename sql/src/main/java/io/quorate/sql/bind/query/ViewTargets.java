@@ -9,6 +9,7 @@ import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -48,7 +49,7 @@ public final class ViewTargets {
         }
         Binding inner = binding.ofView(view, position);
         QueryBinder queries = new QueryBinder(inner);
-        FromBinder from = new FromBinder(inner, queries, false);
+        FromBinder from = new FromBinder(inner, queries);
         Query.Select select = (Query.Select) query.body();
         Target below = null;
         if (select.from().size() == 1
@@ -122,7 +123,11 @@ public final class ViewTargets {
             if (kind != null) {
                 return Found.refused(view, "Views that return " + kind);
             }
-            columns.add(new Target.Seen(view.columns().get(i).name(), value));
+            columns.add(
+                    new Target.Seen(
+                            view.columns().get(i).name(),
+                            value,
+                            outputs.get(i).column().declared()));
         }
         List<BoundCheck> own = new ArrayList<>();
         if (select.where() != null) {
@@ -147,7 +152,7 @@ public final class ViewTargets {
                         .mapToInt(column -> values.indexOf(column.value()))
                         .map(ordinal -> ordinal < 0 ? 0 : below.number(ordinal))
                         .toArray());
-        boolean isBarrier = below.isBarrier() || view.isSecurityBarrier();
+        int belowBarrier = view.isSecurityBarrier() ? conditions.size() : below.belowBarrier();
         return new Found(
                 new Target(
                         below.table(),
@@ -155,7 +160,7 @@ public final class ViewTargets {
                         columns,
                         conditions,
                         checks,
-                        isBarrier,
+                        belowBarrier,
                         below.isEmpty()),
                 null,
                 "");
@@ -168,10 +173,7 @@ public final class ViewTargets {
         if (Exprs.any(value, each -> each instanceof Expr.PendingWindow)) {
             return "window functions";
         }
-        return Exprs.any(
-                        value, each -> each instanceof Expr.Call call && call.callee().returnsSet())
-                ? "set-returning functions"
-                : null;
+        return SetFunctions.occurIn(value) ? "set-returning functions" : null;
     }
 
     /// The target; 55000 where there is none.

@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.bind.scope.Windowing;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
@@ -110,7 +111,7 @@ final class WindowCallBinder {
                         "window function calls cannot be nested",
                         Windowing.position(argument, expressions.binding(), position));
             }
-            if (Selection.containsSet(argument)) {
+            if (SetFunctions.occurIn(argument)) {
                 throw Errors.error(
                         ErrorCode.FEATURE_NOT_SUPPORTED,
                         "window function calls cannot contain set-returning function calls",

@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.function.resolve.CommonType;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SqlType;
@@ -13,6 +14,7 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Brings expressions to types.
@@ -222,6 +224,31 @@ public final class Coercer {
                     row.children().stream().map(each -> settled(each, position)).toList());
         }
         return isUnknown(expr) ? to(expr, SqlType.TEXT, CastContext.IMPLICIT, position) : expr;
+    }
+
+    /// As [CommonType#select], but the rows of different tables, or a table's and an anonymous one, meet as `record`.
+    public SqlType commonType(List<SqlType> types, String context, int position) {
+        SqlType common = commonTypeOrNull(types);
+        return common != null
+                ? common
+                : Errors.at(position, () -> CommonType.select(types, context));
+    }
+
+    public @Nullable SqlType commonTypeOrNull(List<SqlType> types) {
+        SqlType common = CommonType.selectOrNull(types);
+        return common != null
+                ? common
+                : CommonType.selectOrNull(types.stream().map(this::withoutRowType).toList());
+    }
+
+    private SqlType withoutRowType(SqlType type) {
+        SqlType own = Objects.requireNonNullElse(type.element(), type);
+        if (own.fields().isEmpty() || binding.context().schema().table(own.oid()) == null) {
+            return type;
+        }
+        return type.isArray()
+                ? Objects.requireNonNull(SqlType.arrayOf(SqlType.RECORD))
+                : SqlType.RECORD;
     }
 
     /// To the type that several expressions share; the message is [CommonType]'s kind.

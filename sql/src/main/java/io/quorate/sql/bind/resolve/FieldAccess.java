@@ -1,21 +1,50 @@
 package io.quorate.sql.bind.resolve;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.function.json.JsonFields;
 import io.quorate.sql.type.RowTypes;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// `(record).field`, as a call that takes the field out.
 public final class FieldAccess {
     private FieldAccess() {}
+
+    /// Also for an anonymous record that was made elsewhere, whose fields only its declared type tells.
+    public static Expr of(Expr value, DeclaredType declared, String name, int position) {
+        if (value instanceof Expr.Row || declared.fields().isEmpty()) {
+            return of(value, name, position);
+        }
+        List<String> names = declared.fields().stream().map(OutputColumn::name).toList();
+        int index = names.indexOf(name);
+        if (index < 0) {
+            throw Errors.error(
+                    ErrorCode.UNDEFINED_COLUMN,
+                    "could not identify column \"" + name + "\" in record data type",
+                    position);
+        }
+        if (index != names.lastIndexOf(name)) {
+            throw Errors.error(
+                    ErrorCode.AMBIGUOUS_COLUMN,
+                    "column reference \"" + name + "\" is ambiguous",
+                    position);
+        }
+        return at(value, index, new RowTypes.Field(name, declared.fields().get(index).type()));
+    }
 
     public static Expr of(Expr value, String name, int position) {
         if (value instanceof Expr.Row row && row.names().contains(name)) {
@@ -63,14 +92,75 @@ public final class FieldAccess {
         return all;
     }
 
-    /// The members of the objects that `json_to_record` and its kin answer.
-    public static List<Expr> ofJson(Expr value, List<RowTypes.Field> fields) {
+    /// A field by its position. Nothing vouches for the fields of an anonymous record, so they are checked.
+    public static Expr at(Expr value, int index, RowTypes.Field field) {
+        return RowTypes.fieldsOf(value.type()) != null
+                ? field(value, index, field)
+                : field(
+                        value,
+                        index,
+                        field,
+                        (_, values) ->
+                                checked(
+                                        (List<?>) Check.present(values[0], "the call is strict"),
+                                        index,
+                                        field));
+    }
+
+    /// The columns of a column definition list: the members of a JSON object by name, as `json_to_record`
+    /// returns it, or the fields of a record by position.
+    public static List<Expr> defined(Expr value, List<RowTypes.Field> fields) {
         List<Expr> all = new ArrayList<>();
-        for (int i = 0; i < fields.size(); i++) {
-            RowTypes.Field field = fields.get(i);
-            all.add(field(value, i, field, JsonFields.field(field.name(), field.type())));
+        for (RowTypes.Field field : fields) {
+            int index = all.size();
+            Implementation member = JsonFields.field(field.name(), field.type());
+            all.add(
+                    field(
+                            value,
+                            index,
+                            field,
+                            (context, values) -> {
+                                if (!(values[0] instanceof List<?> record)) {
+                                    return member.call(context, values);
+                                }
+                                if (record.size() != fields.size()) {
+                                    throw mismatch(
+                                            "Returned row contains "
+                                                    + record.size()
+                                                    + " attributes, but query expects "
+                                                    + fields.size()
+                                                    + ".");
+                                }
+                                return checked(record, index, field);
+                            }));
         }
         return all;
+    }
+
+    private static @Nullable Object checked(List<?> record, int index, RowTypes.Field field) {
+        if (index >= record.size()) {
+            throw mismatch("Returned row has no attribute " + (index + 1) + ".");
+        }
+        TypedDatum datum = (TypedDatum) record.get(index);
+        SqlType type = datum.type().kind() == TypeKind.UNKNOWN ? SqlType.TEXT : datum.type();
+        if (!Casts.isBinaryCoercible(type, field.type())) {
+            throw mismatch(
+                    "Returned type "
+                            + type.format()
+                            + " at ordinal position "
+                            + (index + 1)
+                            + ", but query expects "
+                            + field.type().format()
+                            + ".");
+        }
+        return datum.value();
+    }
+
+    private static QuorateException mismatch(String detail) {
+        return new QuorateException(
+                        ErrorCode.DATATYPE_MISMATCH,
+                        "function return row and query-specified return row do not match")
+                .withDetail(detail);
     }
 
     private static Expr field(Expr value, int index, RowTypes.Field field) {

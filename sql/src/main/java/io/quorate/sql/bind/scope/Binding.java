@@ -6,6 +6,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
@@ -13,6 +14,8 @@ import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.With;
 import io.quorate.sql.stored.Resolution;
 import java.util.IdentityHashMap;
@@ -37,12 +40,15 @@ public final class Binding {
     private final RequiredPrivileges.Builder privileges;
     // Looked up by object only, never walked.
     private final Map<Expr, NamePlace> places = new IdentityHashMap<>();
+    private final Map<Node, DeclaredType> declared = new IdentityHashMap<>();
+    private final Map<Expression, Scope.Column> starColumns = new IdentityHashMap<>();
     private List<StoredQuery.Source> sources = List.of();
     private @Nullable Resolution resolution;
     private int commonTables;
     private long writtenExpressions;
     private long expressions;
     private boolean exposesRowKeys;
+    private boolean readsOlderText;
     private @Nullable With statementWith;
     private @Nullable Changes changes;
 
@@ -113,6 +119,16 @@ public final class Binding {
 
     public boolean exposesRowKeys() {
         return exposesRowKeys;
+    }
+
+    /// Says that the statement is a definition that an older release stored as plain text.
+    public void readOlderText() {
+        readsOlderText = true;
+    }
+
+    /// Whether the text comes from the catalog, where it must mean what it did when it was stored.
+    public boolean readsStoredQuery() {
+        return outer != null || readsOlderText;
     }
 
     public void recordIn(@Nullable Resolution target) {
@@ -226,6 +242,27 @@ public final class Binding {
     /// Null where rows may not be changed in that WITH.
     public @Nullable Changes changesIn(With with) {
         return with == statementWith ? changes : null;
+    }
+
+    /// Notes the declared type of an expression, or of the only column of a query.
+    public void declare(Node node, DeclaredType type) {
+        if (!type.equals(DeclaredType.PLAIN)) {
+            declared.put(node, type);
+        }
+    }
+
+    /// Of a node that has been bound.
+    public DeclaredType declaredType(Node node) {
+        return declared.getOrDefault(node, DeclaredType.PLAIN);
+    }
+
+    /// Notes the column for which the expansion of a `*` made a reference; its name may be ambiguous.
+    public void pin(Expression reference, Scope.Column column) {
+        starColumns.put(reference, column);
+    }
+
+    public Scope.@Nullable Column pinned(Expression reference) {
+        return starColumns.get(reference);
     }
 
     /// Remembers where a reference stands, for errors found later.

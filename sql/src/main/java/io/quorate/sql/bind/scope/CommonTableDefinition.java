@@ -7,7 +7,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.List;
 
 /// A common table as names find it. Counts its uses.
-public final class CommonTableDefinition {
+public final class CommonTableDefinition implements CommonTableName {
     private final int id;
     private final String name;
     private final List<OutputColumn> columns;
@@ -35,6 +35,12 @@ public final class CommonTableDefinition {
         return uses;
     }
 
+    @Override
+    public CommonTableDefinition definition() {
+        return this;
+    }
+
+    @Override
     public String name() {
         return name;
     }

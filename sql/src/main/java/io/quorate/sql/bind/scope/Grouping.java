@@ -196,9 +196,10 @@ public final class Grouping {
             }
             positions.add(ofSet);
         }
+        SetFunctions keys = SetFunctions.expand(input, groups);
         return new Rel.Aggregate(
-                input,
-                List.copyOf(groups),
+                keys.rel(),
+                keys.expressions(),
                 List.copyOf(calls),
                 new GroupingSets(positions, questions));
     }

@@ -2,9 +2,11 @@ package io.quorate.sql.bind.scope;
 
 import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
+import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.stored.RangeEntry;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -20,7 +22,7 @@ public record Scope(
         Closure closure,
         List<Table> tables,
         List<Column> columns,
-        List<CommonTableDefinition> commonTables) {
+        List<CommonTableName> commonTables) {
     public enum WholeRow {
         RECORD,
         /// Null where an outer join found no row.
@@ -37,6 +39,7 @@ public record Scope(
     /// @param hidden what can be named but is not part of `*`
     /// @param row the relation's current columns; in a stored query `columns` are those it was defined with
     /// @param whole what the table's name means as a value
+    /// @param rowType a composite type with the columns of `row` as its fields, or `record`
     public record Table(
             String alias,
             @Nullable String schema,
@@ -45,14 +48,24 @@ public record Scope(
             int keySlot,
             List<Column> hidden,
             List<Column> row,
-            WholeRow whole) {
+            WholeRow whole,
+            SqlType rowType) {
         public Table(
                 String alias,
                 @Nullable String schema,
                 List<Column> columns,
                 @Nullable TableDescriptor table,
                 int keySlot) {
-            this(alias, schema, columns, table, keySlot, List.of(), columns, WholeRow.RECORD);
+            this(
+                    alias,
+                    schema,
+                    columns,
+                    table,
+                    keySlot,
+                    List.of(),
+                    columns,
+                    WholeRow.RECORD,
+                    SqlType.RECORD);
         }
 
         /// The oid of the table, partition or view that was named, for an item whose rows have keys.
@@ -63,11 +76,17 @@ public record Scope(
         }
 
         public Table withHidden(List<Column> newHidden) {
-            return new Table(alias, schema, columns, table, keySlot, newHidden, row, whole);
+            return new Table(
+                    alias, schema, columns, table, keySlot, newHidden, row, whole, rowType);
         }
 
         public Table withWhole(WholeRow newWhole) {
-            return new Table(alias, schema, columns, table, keySlot, hidden, row, newWhole);
+            return new Table(
+                    alias, schema, columns, table, keySlot, hidden, row, newWhole, rowType);
+        }
+
+        public Table withRowType(SqlType type) {
+            return new Table(alias, schema, columns, table, keySlot, hidden, row, whole, type);
         }
 
         /// On the side of an outer join that may stay empty.
@@ -82,7 +101,15 @@ public record Scope(
                 List<Column> newColumns,
                 List<Column> newRow) {
             return new Table(
-                    newAlias, newSchema, newColumns, table, keySlot, hidden, newRow, whole);
+                    newAlias,
+                    newSchema,
+                    newColumns,
+                    table,
+                    keySlot,
+                    hidden,
+                    newRow,
+                    whole,
+                    rowType);
         }
 
         public Table mapped(UnaryOperator<Expr> mapping, int shift) {
@@ -95,7 +122,8 @@ public record Scope(
                     keySlot < 0 ? -1 : keySlot + shift,
                     mapped(hidden, mapping),
                     row == columns ? mapped : mapped(row, mapping),
-                    whole);
+                    whole,
+                    rowType);
         }
 
         private static List<Column> mapped(List<Column> columns, UnaryOperator<Expr> mapping) {
@@ -112,13 +140,18 @@ public record Scope(
             long tableOid,
             int number,
             @Nullable String table,
-            RangeEntry.@Nullable Origin origin) {
+            RangeEntry.@Nullable Origin origin,
+            DeclaredType declared) {
         public Column(String name, Expr expr, long tableOid, int number, @Nullable String table) {
-            this(name, expr, tableOid, number, table, null);
+            this(name, expr, tableOid, number, table, null, DeclaredType.PLAIN);
+        }
+
+        public Column withDeclared(DeclaredType newDeclared) {
+            return new Column(name, expr, tableOid, number, table, origin, newDeclared);
         }
 
         public Column withOrigin(RangeEntry.@Nullable Origin newOrigin) {
-            return new Column(name, expr, tableOid, number, table, newOrigin);
+            return new Column(name, expr, tableOid, number, table, newOrigin, declared);
         }
 
         public RangeEntry.Column resolved() {
@@ -133,11 +166,11 @@ public record Scope(
         }
 
         public Column mapped(UnaryOperator<Expr> mapping) {
-            return new Column(name, mapping.apply(expr), tableOid, number, table, origin);
+            return new Column(name, mapping.apply(expr), tableOid, number, table, origin, declared);
         }
 
         public Column renamed(String newName, @Nullable String newTable) {
-            return new Column(newName, expr, tableOid, number, newTable, origin);
+            return new Column(newName, expr, tableOid, number, newTable, origin, declared);
         }
 
         public String display() {
@@ -146,11 +179,11 @@ public record Scope(
     }
 
     /// Without any names of FROM.
-    public static Scope empty(Closure closure, List<CommonTableDefinition> commonTables) {
+    public static Scope empty(Closure closure, List<CommonTableName> commonTables) {
         return new Scope(closure, List.of(), List.of(), commonTables);
     }
 
-    public Scope withCommonTables(List<CommonTableDefinition> newCommonTables) {
+    public Scope withCommonTables(List<CommonTableName> newCommonTables) {
         return new Scope(closure, tables, columns, newCommonTables);
     }
 

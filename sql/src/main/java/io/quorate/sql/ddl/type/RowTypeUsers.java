@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.type.SqlType;
@@ -63,6 +64,9 @@ public final class RowTypeUsers {
             for (ColumnDescriptor column : table.columns()) {
                 addComposites(column.type(), used);
             }
+        }
+        for (ViewDescriptor view : schema.views()) {
+            view.columns().forEach(column -> addComposites(column.type(), used));
         }
         schema.types().forEach(type -> addComposites(type.type(), used));
         return used;

@@ -28,7 +28,7 @@ final class Composites {
     }
 
     /// NULL counts as an array without elements, and such arrays go with none that has some.
-    private static SqlArray ofArrays(SqlType elementType, @Nullable Object[] parts) {
+    static SqlArray ofArrays(SqlType elementType, @Nullable Object[] parts) {
         List<@Nullable Object> elements = new ArrayList<>();
         SqlArray first = null;
         for (Object part : parts) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -153,7 +154,27 @@ final class SubqueryEvaluator implements Evaluator {
             }
         }
         SqlType element = subquery.query().types().getFirst();
-        return SqlArray.of(element.withTypmod(-1), elements.toArray());
+        if (!element.sameTypeAs(subquery.type())) {
+            return SqlArray.of(element.withTypmod(-1), elements.toArray());
+        }
+        for (Object each : elements) {
+            if (each == null) {
+                throw new QuorateException(
+                        ErrorCode.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
+            }
+            if (((SqlArray) each).dimensions() == 0) {
+                throw new QuorateException(
+                        ErrorCode.ARRAY_SUBSCRIPT_ERROR, "cannot accumulate empty arrays");
+            }
+            if (elements.getFirst() instanceof SqlArray first
+                    && !first.sameShape((SqlArray) each)) {
+                throw new QuorateException(
+                        ErrorCode.ARRAY_SUBSCRIPT_ERROR,
+                        "cannot accumulate arrays of different dimensionality");
+            }
+        }
+        return Composites.ofArrays(
+                Check.present(element.element(), "the rows are arrays"), elements.toArray());
     }
 
     /// The rows of a quantified subquery, looked up where its comparison allows.

@@ -17,8 +17,8 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalFilter;
 
-/// Pushes conjuncts below lateral joins and sorts, and below groupings, windows and DISTINCT where they keep
-/// or remove whole groups.
+/// Pushes conjuncts below lateral joins, sorts and row locks, and below groupings, windows and DISTINCT where
+/// they keep or remove whole groups.
 final class FilterTransposeRule extends NodeRule<LogicalFilter> {
     FilterTransposeRule() {
         super(LogicalFilter.class);
@@ -68,6 +68,7 @@ final class FilterTransposeRule extends NodeRule<LogicalFilter> {
             case Rel.Lateral lateral
                     when lateral.kind() == JoinKind.INNER || lateral.kind() == JoinKind.LEFT ->
                     byPosition(Nodes.columns(node.getInput(0), 0));
+            case Rel.LockRows _ -> byPosition(Nodes.columns(node, 0));
             case Rel.Aggregate aggregate
                     when aggregate.sets().isPlain()
                             && aggregate.groups().stream().noneMatch(Exprs::isVolatile) ->

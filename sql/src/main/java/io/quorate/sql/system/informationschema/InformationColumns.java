@@ -48,15 +48,15 @@ public final class InformationColumns {
             }
         }
         for (ViewDescriptor view : schema.views()) {
+            List<Long> domains = definitions.domains(view);
             int number = 0;
             for (ViewColumn column : view.columns()) {
-                setType(
-                                column(rows, view.schema(), view.name(), ++number, column),
-                                schema,
-                                column.type(),
-                                "udt")
-                        .setYesNo("is_identity", false)
-                        .setYesNo("is_updatable", column.updatable());
+                RowSet.Row row =
+                        column(rows, view.schema(), view.name(), ++number, column)
+                                .setYesNo("is_identity", false)
+                                .setYesNo("is_updatable", column.updatable());
+                setType(row, schema, column.type(), "udt");
+                setDomain(row, schema.type(domains.get(number - 1)));
             }
         }
         for (TableDescriptor table : ListedTable.tables(schema)) {

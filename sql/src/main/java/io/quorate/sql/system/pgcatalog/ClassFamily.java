@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// pg_class, pg_attribute, pg_attrdef and pg_description: relations of all kinds, their columns and
@@ -31,9 +32,15 @@ import org.jspecify.annotations.Nullable;
 public final class ClassFamily {
     private final List<Shape> systemRelations;
     private final TypeTable types;
+    private final Function<Schema, Definitions> definitionsIn;
 
     /// @param systemRelations those that have rows here beside the tables of users
-    public ClassFamily(List<Shape> systemRelations, TypeTable types) {
+    /// @param definitionsIn independent of any session
+    public ClassFamily(
+            List<Shape> systemRelations,
+            TypeTable types,
+            Function<Schema, Definitions> definitionsIn) {
+        this.definitionsIn = definitionsIn;
 
         this.systemRelations = List.copyOf(systemRelations);
         this.types = types;
@@ -181,6 +188,7 @@ public final class ClassFamily {
     }
 
     private void columns(Schema schema, RowSet rows) {
+        Definitions definitions = definitionsIn.apply(schema);
         for (Shape shape : systemRelations) {
             columns(rows, shape.oid(), shape.columns());
         }
@@ -206,9 +214,15 @@ public final class ClassFamily {
         }
 
         for (ViewDescriptor view : schema.views()) {
+            List<Long> domains = definitions.domains(view);
             for (int number = 1; number <= view.columns().size(); number++) {
-                column(rows, view.oid(), number, view.columns().get(number - 1))
-                        .set("attacl", RoleFamily.rights(schema, view.oid(), number));
+                RowSet.Row row =
+                        column(rows, view.oid(), number, view.columns().get(number - 1))
+                                .set("attacl", RoleFamily.rights(schema, view.oid(), number));
+                long domain = domains.get(number - 1);
+                if (domain != 0) {
+                    row.set("atttypid", domain).set("atttypmod", -1);
+                }
             }
         }
         for (TypeDescriptor type : schema.types()) {

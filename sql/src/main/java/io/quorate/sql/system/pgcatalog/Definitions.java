@@ -11,10 +11,12 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.UnboundText;
+import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
@@ -24,8 +26,13 @@ import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.OfTable;
 import io.quorate.sql.type.SessionFormat;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +110,43 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
             }
         }
         return null;
+    }
+
+    /// The domain of each column of a view, 0 for none. Descriptors hold base types only, so the query is bound.
+    public List<Long> domains(ViewDescriptor view) {
+        Schema schema = names.schema();
+        boolean possible =
+                schema.types().stream()
+                        .anyMatch(type ->
+                                type instanceof TypeDescriptor.DomainType
+                                        && view.columns().stream()
+                                                .anyMatch(column ->
+                                                        column.type().sameTypeAs(type.type())));
+        if (!possible || !isReadable(view.query())) {
+            return Collections.nCopies(view.columns().size(), 0L);
+        }
+        return stored().query(view.query()).columns().stream()
+                .map(column -> column.declared().domain())
+                .toList();
+    }
+
+    /// Not so unbound text, and a temporary view whose sources another session has dropped.
+    private boolean isReadable(StoredQuery query) {
+        Deque<StoredQuery> open = new ArrayDeque<>(List.of(query));
+        Set<Long> seen = new HashSet<>();
+        while (!open.isEmpty()) {
+            StoredQuery next = open.remove();
+            if (!next.isBound() || !Sources.exist(next, names.schema())) {
+                return false;
+            }
+            for (StoredQuery.Source source : next.sources()) {
+                ViewDescriptor view = names.schema().objects().views().get(source.oid());
+                if (view != null && seen.add(view.oid())) {
+                    open.add(view.query());
+                }
+            }
+        }
+        return true;
     }
 
     /// The rule that makes a view, which has the view's oid.
