@@ -135,7 +135,7 @@ final class RowCodec {
             // A copy, or the value would keep its whole block in memory.
             case BYTES -> ByteSlice.wrap(in.getBytes().toByteArray());
             case JSON -> JsonBytes.read(in);
-            case PATH -> JsonPath.parse(in.getString());
+            case PATH -> JsonPath.parseStored(in.getString());
             case ARRAY -> getArray(in);
             case RECORD -> getRecord(in);
             case TYPED -> {

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `jsonb_path_query` and its kin.
 public final class JsonPathFunctions {
-    private static final String CLASS_OF_DATA = "22";
-
     private JsonPathFunctions() {}
 
     public static void register(Registry registry) {
@@ -30,52 +28,34 @@ public final class JsonPathFunctions {
                     registry,
                     "jsonb_path_query_first" + zoned,
                     items -> items.isEmpty() ? null : items.getFirst());
-            search(registry, "jsonb_path_exists" + zoned, items -> !items.isEmpty());
+            registry.function(
+                    "jsonb_path_exists" + zoned,
+                    (c, a) -> exists(a, jsonAt(a, 2), booleanAt(a, 3)));
             registry.function(
                     "jsonb_path_match" + zoned,
-                    (c, a) -> {
-                        boolean silent = booleanAt(a, 3);
-                        List<Json> items = items(a, jsonAt(a, 2), silent);
-                        return items == null ? null : condition(items, silent);
-                    });
+                    (c, a) -> condition(items(a, jsonAt(a, 2), booleanAt(a, 3)), booleanAt(a, 3)));
         }
-        registry.function(
-                "jsonb_path_exists_opr",
-                (c, a) -> {
-                    List<Json> items = items(a, null, true);
-                    return items == null ? null : (Object) !items.isEmpty();
-                });
-        registry.function(
-                "jsonb_path_match_opr",
-                (c, a) -> {
-                    List<Json> items = items(a, null, true);
-                    return items == null ? null : condition(items, true);
-                });
+        registry.function("jsonb_path_exists_opr", (c, a) -> exists(a, null, true));
+        registry.function("jsonb_path_match_opr", (c, a) -> condition(items(a, null, true), true));
     }
 
     private static void search(
             Registry registry, String name, Function<List<Json>, @Nullable Object> answer) {
-        registry.function(
-                name,
-                (c, a) -> {
-                    List<Json> items = items(a, jsonAt(a, 2), booleanAt(a, 3));
-                    return items == null ? null : answer.apply(items);
-                });
+        registry.function(name, (c, a) -> answer.apply(items(a, jsonAt(a, 2), booleanAt(a, 3))));
     }
 
-    /// Null where the data does not fit the path and that is to be passed over.
-    private static @Nullable List<Json> items(
+    private static List<Json> items(
             @Nullable Object[] a, @Nullable Json variables, boolean silent) {
-        JsonPath.checkVariables(variables);
-        try {
-            JsonPath path = (JsonPath) present(a, 1);
-            return path.query(jsonAt(a, 0), variables, JsonPathFunctions::compute);
-        } catch (QuorateException failure) {
-            if (silent && failure.code().sqlState().startsWith(CLASS_OF_DATA)) {
-                return null;
-            }
-            throw failure;
-        }
+        return pathAt(a).query(jsonAt(a, 0), variables, JsonPathFunctions::compute, silent);
+    }
+
+    private static @Nullable Boolean exists(
+            @Nullable Object[] a, @Nullable Json variables, boolean silent) {
+        return pathAt(a).exists(jsonAt(a, 0), variables, JsonPathFunctions::compute, silent);
+    }
+
+    private static JsonPath pathAt(@Nullable Object[] a) {
+        return (JsonPath) present(a, 1);
     }
 
     private static @Nullable Object condition(List<Json> items, boolean silent) {

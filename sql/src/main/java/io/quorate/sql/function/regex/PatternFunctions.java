@@ -8,10 +8,11 @@ import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.function.text.Like;
 import io.quorate.sql.function.text.TextFunctions;
+import io.quorate.sql.regex.Matches;
+import io.quorate.sql.regex.Regex;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -54,45 +55,21 @@ public final class PatternFunctions {
     }
 
     private static boolean likeIgnoringCase(@Nullable Object[] a) {
-        return Like.matches(
-                textAt(a, 0).toLowerCase(Locale.ROOT), textAt(a, 1).toLowerCase(Locale.ROOT));
+        return Like.matches(folded(textAt(a, 0)), folded(textAt(a, 1)));
+    }
+
+    /// Each character by itself. `toLowerCase` has two exceptions to that: a final `Σ`, and `İ`, which becomes two.
+    private static String folded(String text) {
+        return text.replace('Σ', 'σ').replace('İ', 'i').toLowerCase(Locale.ROOT);
     }
 
     private static void regex(Registry registry, String name, String flags, boolean wanted) {
         registry.binding(
                 name,
                 signature -> {
-                    LastPattern last = new LastPattern();
-                    return (c, a) -> last.of(textAt(a, 1), flags).isIn(textAt(a, 0)) == wanted;
+                    PatternCache patterns = new PatternCache();
+                    return (c, a) -> patterns.of(textAt(a, 1), flags).isIn(textAt(a, 0)) == wanted;
                 });
-    }
-
-    /// Keeps the last compiled pattern of one place of call, for most patterns are constants.
-    static final class LastPattern {
-        private static final int KEPT_LENGTH_MAX = 256;
-
-        private record Compiled(String regex, String flags, Regex compiled) {}
-
-        /// Any thread's; a lost update costs a compilation.
-        private volatile @Nullable Compiled last;
-
-        /// A long pattern is kept only until the next collection: plans are cached, and do not count it.
-        private volatile WeakReference<Compiled> lastLong = new WeakReference<>(null);
-
-        Regex of(String regex, String flags) {
-            boolean isLong = regex.length() + flags.length() > KEPT_LENGTH_MAX;
-            Compiled known = isLong ? lastLong.get() : last;
-            if (known == null || !known.regex.equals(regex) || !known.flags.equals(flags)) {
-                ValueSize.checkElements(regex.length());
-                known = new Compiled(regex, flags, RegexTranslation.compile(regex, flags));
-                if (isLong) {
-                    lastLong = new WeakReference<>(known);
-                } else {
-                    last = known;
-                }
-            }
-            return known.compiled;
-        }
     }
 
     private static void matching(Registry registry) {
@@ -138,7 +115,7 @@ public final class PatternFunctions {
                                 textAt(a, 0)));
     }
 
-    static long count(Regex.Matches matches) {
+    static long count(Matches matches) {
         long count = 0;
         while (matches.find()) {
             count++;
@@ -147,18 +124,18 @@ public final class PatternFunctions {
     }
 
     private static @Nullable String firstGroup(Regex regex, String text) {
-        Regex.Matches matches = regex.in(text);
+        Matches matches = regex.in(text);
         return matches.find() ? matches.group(matches.groupCount() > 0 ? 1 : 0) : null;
     }
 
     private static @Nullable Object match(Regex regex, @Nullable Object[] a) {
-        Regex.Matches matches = regex.in(textAt(a, 0));
+        Matches matches = regex.in(textAt(a, 0));
         return matches.find() ? groups(matches) : null;
     }
 
     /// The set of all matches with the flag `g`, else of the first.
-    private static Object matches(LastPattern last, @Nullable Object[] a, String flags) {
-        Regex.Matches matches = last.of(textAt(a, 1), flags).in(textAt(a, 0));
+    private static Object matches(PatternCache patterns, @Nullable Object[] a, String flags) {
+        Matches matches = patterns.of(textAt(a, 1), flags).in(textAt(a, 0));
         List<SqlArray> rows = new ArrayList<>();
         while (matches.find()) {
             rows.add(groups(matches));
@@ -171,7 +148,7 @@ public final class PatternFunctions {
     }
 
     /// What the groups matched, or the whole match of a pattern without groups.
-    private static SqlArray groups(Regex.Matches matches) {
+    private static SqlArray groups(Matches matches) {
         int count = matches.groupCount();
         if (count == 0) {
             return SqlArray.of(SqlType.TEXT, new Object[] {matches.group(0)});
@@ -233,11 +210,11 @@ public final class PatternFunctions {
             return text;
         }
         int from = text.offsetByCodePoints(0, start - 1);
-        Regex.Matches matches = regex.in(text);
+        Matches matches = regex.in(text, from);
         StringBuilder out = new StringBuilder();
         int end = 0;
         int seen = 0;
-        boolean found = matches.find(from);
+        boolean found = matches.find();
         while (found) {
             seen++;
             if (n == 0 || seen == n) {
@@ -260,8 +237,7 @@ public final class PatternFunctions {
     }
 
     /// `\1` to `\9` for the groups, `\&` for the whole match.
-    private static void appendReplacement(
-            StringBuilder out, String replacement, Regex.Matches matches) {
+    private static void appendReplacement(StringBuilder out, String replacement, Matches matches) {
         for (int i = 0; i < replacement.length(); i++) {
             char c = replacement.charAt(i);
             if (c != '\\' || i + 1 == replacement.length()) {
@@ -318,7 +294,7 @@ public final class PatternFunctions {
     /// An empty match at either end or right after another match splits nothing.
     private static List<String> split(Regex regex, @Nullable Object[] a) {
         String text = textAt(a, 0);
-        Regex.Matches matches = regex.in(text);
+        Matches matches = regex.in(text);
         List<String> parts = new ArrayList<>();
         int end = 0;
         while (matches.find()) {
@@ -336,15 +312,15 @@ public final class PatternFunctions {
 
     @FunctionalInterface
     interface PatternCall {
-        @Nullable Object call(LastPattern last, @Nullable Object[] arguments);
+        @Nullable Object call(PatternCache patterns, @Nullable Object[] arguments);
     }
 
     static void ofPattern(Registry registry, String name, PatternCall call) {
         registry.binding(
                 name,
                 signature -> {
-                    LastPattern last = new LastPattern();
-                    return (c, a) -> call.call(last, a);
+                    PatternCache patterns = new PatternCache();
+                    return (c, a) -> call.call(patterns, a);
                 });
     }
 }

@@ -6,6 +6,8 @@ import static io.quorate.sql.function.registry.Args.textAt;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.regex.Matches;
+import io.quorate.sql.regex.Regex;
 import org.jspecify.annotations.Nullable;
 
 /// `regexp_count`, `regexp_instr` and `regexp_substr`: which match, from where on, and which group
@@ -41,14 +43,14 @@ public final class RegexSearches {
     }
 
     /// `text, pattern, start, flags`.
-    private static Object count(PatternFunctions.LastPattern last, @Nullable Object[] a) {
+    private static Object count(PatternCache patterns, @Nullable Object[] a) {
         int start = from(a, 2, "start");
-        Regex.Matches matches = pattern(last, a, 3, "regexp_count").in(textAt(a, 0));
-        return matches.find(start) ? 1 + PatternFunctions.count(matches) : 0L;
+        Matches matches = pattern(patterns, a, 3, "regexp_count").in(textAt(a, 0), start);
+        return PatternFunctions.count(matches);
     }
 
     /// `text, pattern, start, n, endoption, flags, subexpr`.
-    private static Object position(PatternFunctions.LastPattern last, @Nullable Object[] a) {
+    private static Object position(PatternCache patterns, @Nullable Object[] a) {
         int start = from(a, 2, "start");
         int n = positive(a, 3, "n");
         int end = a.length > 4 ? intAt(a, 4) : 0;
@@ -56,8 +58,8 @@ public final class RegexSearches {
             throw invalid("endoption", end);
         }
         int group = group(a, 6);
-        Regex.Matches matches = pattern(last, a, 5, "regexp_instr").in(textAt(a, 0));
-        if (!find(matches, start, n) || group > groups(matches)) {
+        Matches matches = pattern(patterns, a, 5, "regexp_instr").in(textAt(a, 0), start);
+        if (!find(matches, n) || group > groups(matches)) {
             return 0L;
         }
         int of = matches.groupCount() == 0 ? 0 : group;
@@ -66,22 +68,22 @@ public final class RegexSearches {
     }
 
     /// `text, pattern, start, n, flags, subexpr`.
-    private static @Nullable Object part(PatternFunctions.LastPattern last, @Nullable Object[] a) {
+    private static @Nullable Object part(PatternCache patterns, @Nullable Object[] a) {
         int start = from(a, 2, "start");
         int n = positive(a, 3, "n");
         int group = group(a, 5);
-        Regex.Matches matches = pattern(last, a, 4, "regexp_substr").in(textAt(a, 0));
-        boolean found = find(matches, start, n) && group <= groups(matches);
+        Matches matches = pattern(patterns, a, 4, "regexp_substr").in(textAt(a, 0), start);
+        boolean found = find(matches, n) && group <= groups(matches);
         return found ? matches.group(matches.groupCount() == 0 ? 0 : group) : null;
     }
 
     /// A pattern without groups counts as one.
-    private static int groups(Regex.Matches matches) {
+    private static int groups(Matches matches) {
         return Math.max(1, matches.groupCount());
     }
 
-    private static boolean find(Regex.Matches matches, int start, int n) {
-        boolean found = matches.find(start);
+    private static boolean find(Matches matches, int n) {
+        boolean found = matches.find();
         for (int i = 1; found && i < n; i++) {
             found = matches.find();
         }
@@ -89,13 +91,13 @@ public final class RegexSearches {
     }
 
     private static Regex pattern(
-            PatternFunctions.LastPattern last, @Nullable Object[] a, int flagsAt, String function) {
+            PatternCache patterns, @Nullable Object[] a, int flagsAt, String function) {
         String flags = a.length > flagsAt ? textAt(a, flagsAt) : "";
         if (flags.indexOf('g') >= 0) {
             throw FunctionErrors.invalidParameter(
                     function + "() does not support the \"global\" option");
         }
-        return last.of(textAt(a, 1), flags);
+        return patterns.of(textAt(a, 1), flags);
     }
 
     /// The index of a character given from 1 on.

@@ -8,17 +8,19 @@ import io.quorate.sql.function.text.TextFunctions;
 /// quotes enclose the part that is wanted.
 final class SimilarPattern {
     private final String pattern;
-    private final String escape;
+    private final int escape;
     private final StringBuilder out = new StringBuilder("^(?:");
     private int separators;
 
-    /// What comes before the wanted part is as short as can be.
-    private boolean reluctant;
+    /// How many brackets are open: `[[:alpha:]]` opens two.
+    private int brackets;
+
+    /// Where in `out` the first member of the open bracket expression stands. A `]` there does not close it.
+    private int firstMember;
 
     private SimilarPattern(String pattern, String escape) {
         this.pattern = pattern;
-        this.escape = escape;
-        this.reluctant = !escape.isEmpty() && pattern.contains(escape + '"');
+        this.escape = escape.isEmpty() ? -1 : escape.codePointAt(0);
     }
 
     /// A regular expression over the whole text, with a group for the wanted part if there is one.
@@ -31,49 +33,62 @@ final class SimilarPattern {
     }
 
     private String translated() {
-        boolean inBracket = false;
-        for (int i = 0; i < pattern.length(); i++) {
-            char c = pattern.charAt(i);
-            if (!escape.isEmpty() && c == escape.charAt(0) && i + 1 < pattern.length()) {
-                char escaped = pattern.charAt(++i);
-                if (escaped == '"' && !inBracket) {
-                    separate();
-                } else {
-                    out.append('\\').append(escaped);
-                }
-            } else if (inBracket) {
-                out.append(c == '\\' ? "\\\\" : Character.toString(c));
-                inBracket = c != ']';
-            } else {
-                inBracket = c == '[';
+        boolean isEscaped = false;
+        for (int at = 0; at < pattern.length(); ) {
+            int c = pattern.codePointAt(at);
+            at += Character.charCount(c);
+            if (isEscaped && c == '"' && brackets == 0) {
+                separate();
+            } else if (isEscaped) {
+                out.append('\\').appendCodePoint(c);
+            } else if (c != escape && brackets > 0) {
+                appendInBracket(c);
+            } else if (c != escape) {
                 append(c);
             }
+            isEscaped = !isEscaped && c == escape;
         }
         return out.append(")$").toString();
     }
 
+    /// What precedes the wanted part is as short as possible, and the wanted part as long.
     private void separate() {
         out.append(
                 switch (separators++) {
-                    case 0 -> ")(";
-                    case 1 -> ")(?:";
+                    case 0 -> "){1,1}?(";
+                    case 1 -> "){1,1}(?:";
                     default ->
                             throw new QuorateException(
                                     ErrorCode.INVALID_USE_OF_ESCAPE_CHARACTER,
                                     "SQL regular expression may not contain more than two"
                                             + " escape-double-quote separators");
                 });
-        reluctant = false;
     }
 
-    private void append(char c) {
+    private void appendInBracket(int c) {
+        if (c == '[') {
+            brackets++;
+        } else if (c == ']' && out.length() > firstMember) {
+            brackets--;
+        } else if (c == '^' && out.length() == firstMember && out.charAt(firstMember - 1) == '[') {
+            firstMember++;
+        } else if (c == '\\') {
+            out.append('\\');
+        }
+        out.appendCodePoint(c);
+    }
+
+    private void append(int c) {
         switch (c) {
-            case '%' -> out.append(reluctant ? ".*?" : ".*");
+            case '%' -> out.append(".*");
             case '_' -> out.append('.');
             case '(' -> out.append("(?:");
-            case '\\', '.', '^', '$' -> out.append('\\').append(c);
-            case '*', '+', '?', '}' -> out.append(c).append(reluctant ? "?" : "");
-            default -> out.append(c);
+            case '[' -> {
+                brackets = 1;
+                firstMember = out.append('[').length();
+            }
+            case '\\', '.', '^', '$' -> out.append('\\').appendCodePoint(c);
+            default -> out.appendCodePoint(c);
         }
     }
 }

@@ -32,11 +32,33 @@ public final class JsonPath {
                     ErrorCode.INVALID_TEXT_REPRESENTATION,
                     "invalid input syntax for type jsonpath: \"" + text + "\"");
         }
-        return new PathParser(text).parse();
+        return new PathParser(text, true).parse();
     }
 
-    /// 22023 for variables that are no object, which not even a silent query passes over.
-    public static void checkVariables(@Nullable Json variables) {
+    /// Reads back what [#toString] wrote. Released versions read `like_regex` in Java's dialect, so a stored pattern
+    /// may be invalid now: that is an error only when it is applied.
+    public static JsonPath parseStored(String text) {
+        return new PathParser(text, false).parse();
+    }
+
+    /// All items that the path leads to. In strict mode what the path expects and is not there is an
+    /// error (class 22), in lax mode it is passed over.
+    ///
+    /// @param variables an object with the values of `$name`, else 22023; null makes all of them null
+    /// @param silent whether an error of the data merely ends the search
+    public List<Json> query(
+            Json target, @Nullable Json variables, Arithmetic arithmetic, boolean silent) {
+        return run(target, variables, arithmetic).query(node, silent);
+    }
+
+    /// Whether [#query] finds anything; null after a silenced error. Lax mode stops at the first item, and so meets no
+    /// later error.
+    public @Nullable Boolean exists(
+            Json target, @Nullable Json variables, Arithmetic arithmetic, boolean silent) {
+        return run(target, variables, arithmetic).exists(node, silent);
+    }
+
+    private PathRun run(Json target, @Nullable Json variables, Arithmetic arithmetic) {
         if (variables != null && !(variables instanceof Json.Object)) {
             throw new QuorateException(
                             ErrorCode.INVALID_PARAMETER_VALUE, "\"vars\" argument is not an object")
@@ -44,15 +66,7 @@ public final class JsonPath {
                             "Jsonpath parameters should be encoded as key-value pairs of \"vars\""
                                     + " object.");
         }
-    }
-
-    /// All items that the path leads to. In strict mode what the path expects and is not there is an
-    /// error (class 22), in lax mode it is passed over.
-    ///
-    /// @param variables an object with the values of `$name`; null makes all of them null
-    public List<Json> query(Json target, @Nullable Json variables, Arithmetic arithmetic) {
-        checkVariables(variables);
-        return new PathRun(strict, target, (Json.Object) variables, arithmetic).run(node);
+        return new PathRun(strict, target, (Json.Object) variables, arithmetic);
     }
 
     @Override

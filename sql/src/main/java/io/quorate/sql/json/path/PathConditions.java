@@ -1,8 +1,6 @@
 package io.quorate.sql.json.path;
 
 import io.quorate.common.env.Cancellation;
-import io.quorate.common.env.WatchedText;
-import io.quorate.common.error.QuorateException;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonOrder;
 import io.quorate.sql.json.path.PathRun.Place;
@@ -45,18 +43,17 @@ final class PathConditions {
                 yield operand == null ? null : (Boolean) !operand;
             }
             case PathNode.IsUnknown unknown -> holds(unknown.operand(), place) == null;
-            case PathNode.Exists exists ->
-                    unlessFailed(() -> !run.items(exists.operand(), place).isEmpty());
+            case PathNode.Exists exists -> run.exists(exists.operand(), place);
             case PathNode.Comparison comparison ->
                     any(
                             comparison.left(),
-                            comparison.right(),
+                            () -> run.operands(comparison.right(), place),
                             place,
                             (left, right) -> compare(comparison.comparator(), left, right));
             case PathNode.StartsWith starts ->
                     any(
                             starts.operand(),
-                            starts.prefix(),
+                            () -> run.items(starts.prefix(), place),
                             place,
                             (left, right) ->
                                     left instanceof Json.Text text
@@ -66,56 +63,43 @@ final class PathConditions {
             case PathNode.LikeRegex like ->
                     any(
                             like.operand(),
-                            null,
+                            () -> List.of(Json.Null.INSTANCE),
                             place,
                             (left, right) ->
                                     left instanceof Json.Text text
-                                            ? (Boolean)
-                                                    like.pattern()
-                                                            .matcher(new WatchedText(text.value()))
-                                                            .find()
+                                            ? (Boolean) like.pattern().isIn(text.value())
                                             : null);
         };
-    }
-
-    private static @Nullable Boolean unlessFailed(Supplier<@Nullable Boolean> condition) {
-        try {
-            return condition.get();
-        } catch (QuorateException failure) {
-            if (failure.code().isDataException()) {
-                return null;
-            }
-            throw failure;
-        }
     }
 
     /// Whether the test holds for any pair. In strict mode one unknown pair makes all unknown.
     private @Nullable Boolean any(
             PathNode.Expression left,
-            PathNode.@Nullable Expression right,
+            Supplier<List<Json>> right,
             Place place,
             BiFunction<Json, Json, @Nullable Boolean> test) {
-        return unlessFailed(() -> {
-            List<Json> rights =
-                    right == null ? List.of(Json.Null.INSTANCE) : run.operands(right, place);
-            boolean found = false;
-            boolean unknown = false;
-            for (Json one : run.operands(left, place)) {
-                for (Json other : rights) {
-                    Cancellation.step();
-                    Boolean holds = test.apply(one, other);
-                    if (holds == null && strict) {
-                        return null;
-                    }
-                    if (Boolean.TRUE.equals(holds) && !strict) {
-                        return true;
-                    }
-                    unknown |= holds == null;
-                    found |= Boolean.TRUE.equals(holds);
+        List<Json> lefts = PathRun.attempt(place, () -> run.operands(left, place));
+        List<Json> rights = lefts == null ? null : PathRun.attempt(place, right);
+        if (lefts == null || rights == null) {
+            return null;
+        }
+        boolean found = false;
+        boolean unknown = false;
+        for (Json one : lefts) {
+            for (Json other : rights) {
+                Cancellation.step();
+                Boolean holds = test.apply(one, other);
+                if (holds == null && strict) {
+                    return null;
                 }
+                if (Boolean.TRUE.equals(holds) && !strict) {
+                    return true;
+                }
+                unknown |= holds == null;
+                found |= Boolean.TRUE.equals(holds);
             }
-            return found ? (Boolean) true : unknown ? null : (Boolean) false;
-        });
+        }
+        return found ? (Boolean) true : unknown ? null : (Boolean) false;
     }
 
     /// Null differs from everything else; other kinds cannot be compared with each other, nor can

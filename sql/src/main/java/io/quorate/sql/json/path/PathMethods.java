@@ -7,11 +7,16 @@ import io.quorate.sql.json.path.PathNode.Method;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.regex.Pattern;
 
 /// `.size()`, `.double()` and the others.
 final class PathMethods {
     /// The decimal digits that a double surely has.
     private static final MathContext DOUBLE = new MathContext(15, RoundingMode.HALF_EVEN);
+
+    private static final Pattern NUMBER =
+            Pattern.compile("[+-]?+(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][+-]?+\\d++)?+");
+    private static final Pattern ZERO = Pattern.compile("[-+0.]++(?:[eE].*+)?+");
 
     private PathMethods() {}
 
@@ -20,20 +25,15 @@ final class PathMethods {
         return method != Method.TYPE && method != Method.SIZE;
     }
 
-    static Json apply(Method method, Json item, boolean strict) {
+    static Json apply(Method method, Json item) {
         return switch (method) {
             case TYPE -> new Json.Text(item.typeName());
-            case SIZE -> {
-                if (item instanceof Json.Array array) {
-                    yield Json.of(BigDecimal.valueOf(array.elements().size()));
-                }
-                if (strict) {
-                    throw PathRun.failure(
-                            ErrorCode.SQL_JSON_ARRAY_NOT_FOUND,
-                            "jsonpath item method .size() can only be applied to an array");
-                }
-                yield Json.of(BigDecimal.ONE);
-            }
+            case SIZE ->
+                    Json.of(
+                            BigDecimal.valueOf(
+                                    item instanceof Json.Array array
+                                            ? array.elements().size()
+                                            : 1));
             case DOUBLE -> toDouble(item);
             case CEILING -> Json.of(number(method, item).setScale(0, RoundingMode.CEILING));
             case FLOOR -> Json.of(number(method, item).setScale(0, RoundingMode.FLOOR));
@@ -53,28 +53,31 @@ final class PathMethods {
 
     private static Json toDouble(Json item) {
         if (item instanceof Json.Number number) {
-            return ofDouble(number.value().doubleValue());
+            if (!fitsDouble(number.value())) {
+                throw notNumeric(
+                        "numeric argument of jsonpath item method .double() is out of range for"
+                                + " type double precision");
+            }
+            return number;
         }
         if (!(item instanceof Json.Text text)) {
             throw notNumeric(
                     "jsonpath item method .double() can only be applied to a string or numeric"
                             + " value");
         }
-        try {
-            return ofDouble(Double.parseDouble(text.value()));
-        } catch (NumberFormatException noNumber) {
+        String trimmed = text.value().trim();
+        double value = NUMBER.matcher(trimmed).matches() ? Double.parseDouble(trimmed) : Double.NaN;
+        if (!Double.isFinite(value) || value == 0 && !ZERO.matcher(trimmed).matches()) {
             throw notNumeric(
                     "string argument of jsonpath item method .double() is not a valid"
                             + " representation of a double precision number");
         }
+        return Json.of(new BigDecimal(value).round(DOUBLE).stripTrailingZeros());
     }
 
-    private static Json ofDouble(double value) {
-        if (!Double.isFinite(value)) {
-            throw notNumeric("NaN or Infinity is not allowed for jsonpath item method .double()");
-        }
-        BigDecimal rounded = new BigDecimal(value).round(DOUBLE).stripTrailingZeros();
-        return Json.of(rounded);
+    private static boolean fitsDouble(BigDecimal number) {
+        double value = number.doubleValue();
+        return Double.isFinite(value) && (value != 0 || number.signum() == 0);
     }
 
     private static QuorateException notNumeric(String message) {

@@ -1,8 +1,8 @@
 package io.quorate.sql.json.path;
 
 import io.quorate.sql.json.Json;
+import io.quorate.sql.regex.Regex;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A part of a path. Expressions answer a sequence of items, predicates true, false or unknown.
@@ -100,7 +100,7 @@ sealed interface PathNode {
     record StartsWith(Expression operand, Expression prefix) implements Predicate {}
 
     /// @param flags each once, empty for none
-    record LikeRegex(Expression operand, String regex, String flags, Pattern pattern)
+    record LikeRegex(Expression operand, String regex, String flags, Regex pattern)
             implements Predicate {}
 
     /// What leads from an item to others.

@@ -9,11 +9,10 @@ import io.quorate.sql.json.path.PathNode.Method;
 import io.quorate.sql.json.path.PathNode.Predicate;
 import io.quorate.sql.json.path.PathNode.Step;
 import io.quorate.sql.json.path.PathTokens.Kind;
+import io.quorate.sql.regex.Regex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class PathParser {
     private static final int DEPTH_MAX = 500;
 
+    /// Of `like_regex`, in the order in which they are printed.
+    private static final String FLAGS = "ismxq";
+
     private final PathTokens tokens;
+    private final boolean checksPatterns;
     private int depth;
 
     /// How many filters and subscripts are around what is being read.
@@ -29,7 +32,8 @@ final class PathParser {
 
     private int subscripts;
 
-    PathParser(String text) {
+    PathParser(String text, boolean checksPatterns) {
+        this.checksPatterns = checksPatterns;
         this.tokens = new PathTokens(text);
     }
 
@@ -128,39 +132,41 @@ final class PathParser {
     private PathNode likeRegex(Expression operand) {
         String regex = string();
         String flags = tokens.skipWord("flag") ? string() : "";
-        int options = 0;
-        for (int i = 0; i < flags.length(); i++) {
-            char flag = flags.charAt(i);
-            options |=
-                    switch (flag) {
-                        case 'i' -> Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE;
-                        case 's' -> Pattern.DOTALL;
-                        case 'm' -> Pattern.MULTILINE;
-                        case 'q' -> Pattern.LITERAL;
-                        default ->
-                                throw new QuorateException(
-                                                ErrorCode.SYNTAX_ERROR,
-                                                "invalid input syntax for type jsonpath")
-                                        .withDetail(
-                                                "Unrecognized flag character \""
-                                                        + flag
-                                                        + "\" in LIKE_REGEX predicate.");
-                    };
+        for (int flag : flags.codePoints().toArray()) {
+            if (FLAGS.indexOf(flag) < 0) {
+                throw new QuorateException(
+                                ErrorCode.SYNTAX_ERROR, "invalid input syntax for type jsonpath")
+                        .withDetail(
+                                "Unrecognized flag character \"%c\" in LIKE_REGEX predicate."
+                                        .formatted(flag));
+            }
         }
-        try {
-            String each =
-                    "ismxq"
-                            .chars()
-                            .filter(flag -> flags.indexOf(flag) >= 0)
-                            .mapToObj(Character::toString)
-                            .collect(Collectors.joining());
-            return new PathNode.LikeRegex(operand, regex, each, Pattern.compile(regex, options));
-        } catch (PatternSyntaxException invalid) {
+        String each =
+                FLAGS.chars()
+                        .filter(flag -> flags.indexOf(flag) >= 0)
+                        .mapToObj(Character::toString)
+                        .collect(Collectors.joining());
+        String options = regexOptions(each);
+        Regex pattern =
+                checksPatterns ? Regex.compile(regex, options) : Regex.deferred(regex, options);
+        return new PathNode.LikeRegex(operand, regex, each, pattern);
+    }
+
+    /// The flags are XQuery's: `.` matches a newline only with `s`, and `^` and `$` match at one only with `m`.
+    private static String regexOptions(String flags) {
+        String ofCase = flags.contains("i") ? "i" : "";
+        if (flags.contains("q")) {
+            return ofCase + "q";
+        }
+        if (flags.contains("x")) {
             throw new QuorateException(
-                    ErrorCode.INVALID_REGULAR_EXPRESSION,
-                    "invalid regular expression: " + invalid.getDescription(),
-                    invalid);
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "XQuery \"x\" flag (expanded regular expressions) is not implemented");
         }
+        if (flags.contains("s")) {
+            return ofCase + (flags.contains("m") ? "w" : "s");
+        }
+        return ofCase + (flags.contains("m") ? "n" : "p");
     }
 
     private String string() {
@@ -242,9 +248,7 @@ final class PathParser {
         PathNode atom =
                 switch (tokens.kind()) {
                     case STRING -> new PathNode.Literal(new Json.Text(text));
-                    case NUMBER ->
-                            new PathNode.Literal(
-                                    JsonValues.parse(text.startsWith(".") ? "0" + text : text));
+                    case NUMBER -> new PathNode.Literal(JsonValues.parse(text));
                     case VARIABLE -> new PathNode.Variable(text);
                     case SYMBOL ->
                             text.equals("$")
@@ -254,8 +258,7 @@ final class PathParser {
                             switch (text) {
                                 case "true", "false", "null" ->
                                         new PathNode.Literal(JsonValues.parse(text));
-                                case "last" -> new PathNode.Last();
-                                default -> null;
+                                default -> tokens.isWord("last") ? new PathNode.Last() : null;
                             };
                     case END -> null;
                 };
@@ -282,6 +285,10 @@ final class PathParser {
         List<Step> steps = new ArrayList<>();
         for (Step step = step(); step != null; step = step()) {
             steps.add(step);
+        }
+        if (base instanceof PathNode.Access inner) {
+            steps.addAll(0, inner.steps());
+            return new PathNode.Access(inner.base(), List.copyOf(steps));
         }
         return steps.isEmpty() ? base : new PathNode.Access(base, List.copyOf(steps));
     }
@@ -320,6 +327,7 @@ final class PathParser {
         if (!word || !tokens.isSymbol("(")) {
             return new Step.Member(name);
         }
+        name = name.toLowerCase(Locale.ROOT);
         for (Method method : Method.values()) {
             if (nameOf(method).equals(name)) {
                 tokens.next();

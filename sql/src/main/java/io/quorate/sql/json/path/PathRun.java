@@ -1,5 +1,6 @@
 package io.quorate.sql.json.path;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -7,12 +8,15 @@ import io.quorate.sql.json.Json;
 import io.quorate.sql.json.path.PathNode.Expression;
 import io.quorate.sql.json.path.PathNode.Step;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a path through one value. In lax mode arrays are opened where the path does not, and what
-/// is missing is passed over.
+/// is missing is passed over. It goes depth first, so that the items before an error are known.
 final class PathRun {
     private final boolean strict;
     private final Json root;
@@ -35,32 +39,104 @@ final class PathRun {
     /// Where an expression stands.
     ///
     /// @param current what `@` means
-    /// @param last what `last` means, -1 outside of subscripts
-    record Place(Json current, int last) {}
+    /// @param last what `last` means; -1 for an empty array
+    /// @param isLenient whether what is missing is passed over: in lax mode, and after `.**`
+    /// @param isSilent whether errors of the data are suppressed: on request, and in predicates
+    record Place(Json current, int last, boolean isLenient, boolean isSilent) {
+        Place silenced() {
+            return isSilent ? this : new Place(current, last, isLenient, true);
+        }
+    }
 
-    List<Json> run(PathNode node) {
-        return items(node, new Place(root, -1));
+    /// Takes the items of an expression. The methods that feed one return false once it has.
+    @FunctionalInterface
+    private interface Sink {
+        /// False if no more items are wanted.
+        boolean accept(Json item);
+
+        default boolean acceptAll(Collection<Json> items) {
+            for (Json item : items) {
+                if (!accept(item)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /// A suppressed error ends the search, and leaves the items before it.
+    List<Json> query(PathNode node, boolean silent) {
+        List<Json> found = new ArrayList<>();
+        Place place = new Place(root, -1, !strict, silent);
+        attempt(place, () -> collect(node, place, found));
+        return found;
+    }
+
+    /// Null after a suppressed error.
+    @Nullable Boolean exists(PathNode node, boolean silent) {
+        return exists(node, new Place(root, -1, !strict, silent));
+    }
+
+    @Nullable Boolean exists(PathNode node, Place place) {
+        return attempt(place, () -> hasItems(node, place));
+    }
+
+    /// Null if the evaluation fails with an error that is suppressed in this place.
+    static <T> @Nullable T attempt(Place place, Supplier<T> evaluation) {
+        try {
+            return evaluation.get();
+        } catch (QuorateException failure) {
+            ErrorCode code = failure.code();
+            if (place.isSilent()
+                    && code.isDataException()
+                    && code != ErrorCode.INVALID_REGULAR_EXPRESSION) {
+                return null;
+            }
+            throw failure;
+        }
+    }
+
+    private boolean hasItems(PathNode node, Place place) {
+        if (strict) {
+            return !items(node, place).isEmpty();
+        }
+        if (node instanceof PathNode.Signed signed) {
+            // Nothing is computed, so the other items are no error.
+            return operands(signed.operand(), place).stream()
+                    .anyMatch(Json.Number.class::isInstance);
+        }
+        return !evaluate(node, place, _ -> false);
     }
 
     List<Json> items(PathNode node, Place place) {
+        return collect(node, place, new ArrayList<>());
+    }
+
+    private List<Json> collect(PathNode node, Place place, List<Json> found) {
+        evaluate(
+                node,
+                place,
+                item -> {
+                    StatementMemory.need(2L * Long.BYTES * found.size());
+                    return found.add(item);
+                });
+        return found;
+    }
+
+    private boolean evaluate(PathNode node, Place place, Sink out) {
         return switch (node) {
-            case PathNode.Root ignored -> List.of(root);
-            case PathNode.Current ignored -> List.of(place.current());
-            case PathNode.Last ignored -> {
-                if (place.last() < 0) {
-                    throw failure(
-                            ErrorCode.SYNTAX_ERROR, "LAST is allowed only in array subscripts");
-                }
-                yield List.of(Json.of(BigDecimal.valueOf(place.last())));
-            }
-            case PathNode.Variable variable -> List.of(valueOf(variable));
-            case PathNode.Literal literal -> List.of(literal.value());
-            case PathNode.Access access -> access(access, place);
-            case PathNode.Arithmetic each -> List.of(Json.of(computed(each, place)));
-            case PathNode.Signed signed -> signed(signed, place);
+            case PathNode.Root _ -> out.accept(root);
+            case PathNode.Current _ -> out.accept(place.current());
+            case PathNode.Last _ -> out.accept(Json.of(BigDecimal.valueOf(place.last())));
+            case PathNode.Variable variable -> out.accept(valueOf(variable));
+            case PathNode.Literal literal -> out.accept(literal.value());
+            case PathNode.Access access ->
+                    evaluate(access.base(), place, following(access.steps(), 0, place, out));
+            case PathNode.Arithmetic each -> out.accept(Json.of(computed(each, place)));
+            case PathNode.Signed signed -> signed(signed, place, out);
             case PathNode.Predicate predicate -> {
-                Boolean holds = conditions.holds(predicate, place);
-                yield List.of(holds == null ? Json.Null.INSTANCE : Json.of(holds));
+                Boolean holds = conditions.holds(predicate, place.silenced());
+                yield out.accept(holds == null ? Json.Null.INSTANCE : Json.of(holds));
             }
         };
     }
@@ -89,6 +165,7 @@ final class PathRun {
         for (Json item : items) {
             if (item instanceof Json.Array array) {
                 opened.addAll(array.elements());
+                StatementMemory.need(2L * Long.BYTES * opened.size());
             } else {
                 opened.add(item);
             }
@@ -97,14 +174,15 @@ final class PathRun {
     }
 
     private BigDecimal computed(PathNode.Arithmetic node, Place place) {
-        BigDecimal left = operand(node.left(), "left", node.operator(), place);
-        BigDecimal right = operand(node.right(), "right", node.operator(), place);
-        return arithmetic.compute(node.operator().text().charAt(0), left, right);
+        List<Json> lefts = operands(node.left(), place);
+        List<Json> rights = operands(node.right(), place);
+        return arithmetic.compute(
+                node.operator().text().charAt(0),
+                single(lefts, "left", node.operator()),
+                single(rights, "right", node.operator()));
     }
 
-    private BigDecimal operand(
-            Expression expression, String side, PathNode.Operator operator, Place place) {
-        List<Json> items = operands(expression, place);
+    private static BigDecimal single(List<Json> items, String side, PathNode.Operator operator) {
         if (items.size() == 1 && items.getFirst() instanceof Json.Number number) {
             return number.value();
         }
@@ -116,8 +194,7 @@ final class PathRun {
                         + " is not a single numeric value");
     }
 
-    private List<Json> signed(PathNode.Signed node, Place place) {
-        List<Json> results = new ArrayList<>();
+    private boolean signed(PathNode.Signed node, Place place, Sink out) {
         for (Json item : operands(node.operand(), place)) {
             if (!(item instanceof Json.Number number)) {
                 throw failure(
@@ -126,137 +203,149 @@ final class PathRun {
                                 + (node.negative() ? "-" : "+")
                                 + " is not a numeric value");
             }
-            results.add(node.negative() ? Json.of(number.value().negate()) : number);
+            if (!out.accept(node.negative() ? Json.of(number.value().negate()) : number)) {
+                return false;
+            }
         }
-        return results;
+        return true;
     }
 
-    private List<Json> access(PathNode.Access access, Place place) {
-        List<Json> items = items(access.base(), place);
-        boolean lenient = !strict;
-        for (Step step : access.steps()) {
-            List<Json> next = new ArrayList<>();
-            for (Json item : items) {
-                follow(step, item, lenient, place, next);
-            }
-            // Many of the items at any depth will not have what follows.
-            lenient |= step instanceof Step.AnyDepth;
-            items = next;
+    /// Applies the steps from an index on to each item that it is given.
+    private Sink following(List<Step> steps, int index, Place place, Sink out) {
+        if (index == steps.size()) {
+            return out;
         }
-        return items;
+        Step step = steps.get(index);
+        Place after =
+                step instanceof Step.AnyDepth
+                        ? new Place(place.current(), place.last(), true, place.isSilent())
+                        : place;
+        Sink rest = following(steps, index + 1, after, out);
+        Sink one = item -> take(step, item, place, rest);
+        if (strict || !opensArrays(step)) {
+            return one;
+        }
+        return item ->
+                item instanceof Json.Array array
+                        ? one.acceptAll(array.elements())
+                        : one.accept(item);
     }
 
-    private void follow(Step step, Json item, boolean lenient, Place place, List<Json> out) {
-        boolean opens =
-                !strict
-                        && item instanceof Json.Array
-                        && switch (step) {
-                            case Step.Member ignored -> true;
-                            case Step.AnyMember ignored -> true;
-                            case Step.Filter ignored -> true;
-                            case Step.Call call -> PathMethods.opensArrays(call.method());
-                            case Step.AnyDepth ignored -> false;
-                            case Step.AnyElement ignored -> false;
-                            case Step.Elements ignored -> false;
-                        };
-        if (opens && item instanceof Json.Array array) {
-            array.elements().forEach(element -> take(step, element, lenient, place, out));
-        } else {
-            take(step, item, lenient, place, out);
-        }
+    private static boolean opensArrays(Step step) {
+        return switch (step) {
+            case Step.Member _, Step.AnyMember _, Step.Filter _ -> true;
+            case Step.Call call -> PathMethods.opensArrays(call.method());
+            case Step.AnyDepth _, Step.AnyElement _, Step.Elements _ -> false;
+        };
     }
 
-    private void take(Step step, Json item, boolean lenient, Place place, List<Json> out) {
-        StatementMemory.need(2L * Long.BYTES * out.size());
-        switch (step) {
-            case Step.Member member -> member(member, item, lenient, out);
-            case Step.AnyMember ignored -> {
-                if (item instanceof Json.Object object) {
-                    out.addAll(object.members().values());
-                } else if (!lenient) {
-                    throw failure(
-                            ErrorCode.SQL_JSON_OBJECT_NOT_FOUND,
-                            "jsonpath wildcard member accessor can only be applied to an object");
-                }
-            }
-            case Step.AnyDepth depth -> {
-                if (depth.from() == 0) {
-                    out.add(item);
-                }
-                descend(depth, item, 1, out);
-            }
-            case Step.AnyElement ignored -> {
-                if (item instanceof Json.Array array) {
-                    out.addAll(array.elements());
-                } else if (strict) {
-                    throw noArray("wildcard array");
-                } else {
-                    out.add(item);
-                }
-            }
-            case Step.Elements elements -> elements(elements, item, lenient, place, out);
+    private boolean take(Step step, Json item, Place place, Sink out) {
+        Cancellation.step();
+        boolean lacksArray = strict && !(item instanceof Json.Array);
+        return switch (step) {
+            case Step.Member member -> member(member, item, place, out);
+            case Step.AnyMember _ ->
+                    item instanceof Json.Object
+                            ? out.acceptAll(partsOf(item))
+                            : passOver(
+                                    place,
+                                    ErrorCode.SQL_JSON_OBJECT_NOT_FOUND,
+                                    "jsonpath wildcard member accessor can only be applied to an"
+                                            + " object");
+            case Step.AnyDepth depth ->
+                    (depth.from() > 0 || acceptOutermost(item, place, out))
+                            && descend(depth, item, 1, out);
+            case Step.AnyElement _ ->
+                    lacksArray
+                            ? noArray(place, "wildcard array accessor")
+                            : out.acceptAll(elementsOf(item));
+            case Step.Elements elements ->
+                    lacksArray
+                            ? noArray(place, "array accessor")
+                            : elements(elements, elementsOf(item), place, out);
             case Step.Filter filter -> {
-                Place inside = new Place(item, place.last());
-                if (Boolean.TRUE.equals(conditions.holds(filter.condition(), inside))) {
-                    out.add(item);
-                }
+                Place inside = new Place(item, place.last(), place.isLenient(), true);
+                yield !Boolean.TRUE.equals(conditions.holds(filter.condition(), inside))
+                        || out.accept(item);
             }
-            case Step.Call call -> out.add(PathMethods.apply(call.method(), item, strict));
-        }
+            case Step.Call call ->
+                    lacksArray && call.method() == PathNode.Method.SIZE
+                            ? noArray(place, "item method .size()")
+                            : out.accept(PathMethods.apply(call.method(), item));
+        };
     }
 
-    private static void member(Step.Member member, Json item, boolean lenient, List<Json> out) {
+    private static boolean member(Step.Member member, Json item, Place place, Sink out) {
         Json value = item instanceof Json.Object object ? object.get(member.name()) : null;
         if (value != null) {
-            out.add(value);
-        } else if (!lenient) {
+            return out.accept(value);
+        }
+        if (!place.isLenient()) {
             throw failure(
                     ErrorCode.SQL_JSON_MEMBER_NOT_FOUND,
                     item instanceof Json.Object
                             ? "JSON object does not contain key \"" + member.name() + "\""
                             : "jsonpath member accessor can only be applied to an object");
         }
+        return true;
     }
 
-    /// Each part comes before its own parts. `{last}` means those without parts.
-    private static void descend(Step.AnyDepth depth, Json item, int level, List<Json> out) {
-        List<Json> parts =
-                switch (item) {
-                    case Json.Array array -> array.elements();
-                    case Json.Object object -> List.copyOf(object.members().values());
-                    default -> List.of();
-                };
-        boolean leaves = depth.from() == Step.AnyDepth.LAST;
-        for (Json part : parts) {
-            if (leaves ? part.isScalar() : level >= depth.from() && level <= depth.to()) {
-                out.add(part);
-            }
-            if (level < depth.to()) {
-                descend(depth, part, level + 1, out);
-            }
-        }
+    /// As in PostgreSQL, a suppressed error on the container at level 0 of `.**` does not end the search of its parts.
+    private static boolean acceptOutermost(Json item, Place place, Sink out) {
+        return item.isScalar()
+                ? out.accept(item)
+                : !Boolean.FALSE.equals(attempt(place, () -> out.accept(item)));
     }
 
-    private void elements(
-            Step.Elements step, Json item, boolean lenient, Place place, List<Json> out) {
-        if (!(item instanceof Json.Array) && strict) {
-            throw noArray("array");
+    /// Each part comes before its own parts. `{last}` means the scalars.
+    private static boolean descend(Step.AnyDepth depth, Json item, int level, Sink out) {
+        if (level > depth.to()) {
+            return true;
         }
-        List<Json> elements = item instanceof Json.Array array ? array.elements() : List.of(item);
-        Place inside = new Place(place.current(), elements.size() - 1);
+        boolean leaves = depth.from() == Step.AnyDepth.LAST && depth.to() == Step.AnyDepth.LAST;
+        for (Json part : partsOf(item)) {
+            Cancellation.step();
+            boolean isWanted = leaves ? part.isScalar() : level >= depth.from();
+            if (isWanted && !out.accept(part) || !descend(depth, part, level + 1, out)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Collection<Json> partsOf(Json item) {
+        return switch (item) {
+            case Json.Array array -> array.elements();
+            case Json.Object object -> object.members().values();
+            default -> List.of();
+        };
+    }
+
+    /// Any other item counts as an array of one element.
+    private static List<Json> elementsOf(Json item) {
+        return item instanceof Json.Array array ? array.elements() : List.of(item);
+    }
+
+    private boolean elements(Step.Elements step, List<Json> elements, Place place, Sink out) {
+        Place inside =
+                new Place(
+                        place.current(), elements.size() - 1, place.isLenient(), place.isSilent());
         for (Step.Range range : step.ranges()) {
             int from = subscript(range.from(), inside);
             Expression end = range.to();
             int to = end == null ? from : subscript(end, inside);
-            if (!lenient && (from < 0 || from > to || to >= elements.size())) {
+            if (!place.isLenient() && (from < 0 || from > to || to >= elements.size())) {
                 throw failure(
                         ErrorCode.INVALID_SQL_JSON_SUBSCRIPT,
                         "jsonpath array subscript is out of bounds");
             }
             for (int i = Math.max(from, 0); i <= Math.min(to, elements.size() - 1); i++) {
-                out.add(elements.get(i));
+                if (!out.accept(elements.get(i))) {
+                    return false;
+                }
             }
         }
+        return true;
     }
 
     private int subscript(Expression expression, Place place) {
@@ -266,8 +355,8 @@ final class PathRun {
                     ErrorCode.INVALID_SQL_JSON_SUBSCRIPT,
                     "jsonpath array subscript is not a single numeric value");
         }
-        BigDecimal value = number.value();
-        if (value.abs().compareTo(BigDecimal.valueOf(Integer.MAX_VALUE)) > 0) {
+        BigInteger value = number.value().toBigInteger();
+        if (value.bitLength() >= Integer.SIZE) {
             throw failure(
                     ErrorCode.INVALID_SQL_JSON_SUBSCRIPT,
                     "jsonpath array subscript is out of integer range");
@@ -275,10 +364,19 @@ final class PathRun {
         return value.intValue();
     }
 
-    private static QuorateException noArray(String accessor) {
-        return failure(
+    private static boolean noArray(Place place, String what) {
+        return passOver(
+                place,
                 ErrorCode.SQL_JSON_ARRAY_NOT_FOUND,
-                "jsonpath " + accessor + " accessor can only be applied to an array");
+                "jsonpath " + what + " can only be applied to an array");
+    }
+
+    /// Goes on without an item where that is allowed, and fails elsewhere.
+    private static boolean passOver(Place place, ErrorCode code, String message) {
+        if (!place.isLenient()) {
+            throw failure(code, message);
+        }
+        return true;
     }
 
     static QuorateException failure(ErrorCode code, String message) {

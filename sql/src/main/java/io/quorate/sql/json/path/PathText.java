@@ -24,7 +24,6 @@ final class PathText {
             case PathNode.And and -> 1;
             case PathNode.Comparison comparison -> 2;
             case PathNode.StartsWith starts -> 2;
-            case PathNode.LikeRegex like -> 2;
             case PathNode.Arithmetic arithmetic -> arithmetic.operator().isSum() ? 3 : 4;
             case PathNode.Signed signed -> 5;
             default -> 6;

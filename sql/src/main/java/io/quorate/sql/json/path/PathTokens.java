@@ -2,8 +2,7 @@ package io.quorate.sql.json.path;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.json.Json;
-import io.quorate.sql.json.JsonValues;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /// The words of a path text, one at a time.
@@ -23,6 +22,9 @@ final class PathTokens {
         "&&", "||", "==", "!=", "<>", "<=", ">=", "**", "!", "<", ">", "$", "@", "?", "(", ")", "[",
         "]", "{", "}", ",", ".", "*", "/", "%", "+", "-", "="
     };
+
+    /// With white space, these end a word.
+    private static final String SPECIAL = "?%$.[]{}()|&!=<>@#,*:-+/\\\"";
 
     private final String source;
     private int at;
@@ -82,9 +84,7 @@ final class PathTokens {
     }
 
     void next() {
-        while (at < source.length() && Character.isWhitespace(source.charAt(at))) {
-            at++;
-        }
+        skipSpaceAndComments();
         start = at;
         if (at == source.length()) {
             kind = Kind.END;
@@ -105,11 +105,27 @@ final class PathTokens {
             at++;
             kind = Kind.VARIABLE;
             text = word();
-        } else if (isWordPart(c)) {
+        } else if (isWordPart(c) || c == '\\') {
             kind = Kind.WORD;
             text = word();
         } else {
             symbol();
+        }
+    }
+
+    private void skipSpaceAndComments() {
+        while (at < source.length()) {
+            if (isSpace(source.charAt(at))) {
+                at++;
+            } else if (source.startsWith("/*", at)) {
+                int end = source.indexOf("*/", at + 2);
+                if (end < 0) {
+                    throw endedEarly("unexpected end of comment");
+                }
+                at = end + 2;
+            } else {
+                return;
+            }
         }
     }
 
@@ -133,15 +149,19 @@ final class PathTokens {
     }
 
     private static boolean isWordPart(char c) {
-        return c >= 0x80 || Character.isLetterOrDigit(c) || c == '_';
+        return !isSpace(c) && SPECIAL.indexOf(c) < 0;
+    }
+
+    private static boolean isSpace(char c) {
+        return c == ' ' || c >= '\t' && c <= '\r';
     }
 
     private String word() {
-        int from = at;
-        while (at < source.length() && isWordPart(source.charAt(at))) {
-            at++;
+        StringBuilder word = new StringBuilder();
+        while (at < source.length() && (isWordPart(source.charAt(at)) || sees("\\"))) {
+            readCharacter(word);
         }
-        return source.substring(from, at);
+        return word.toString();
     }
 
     /// Digits behind a leading zero, or letters behind digits, belong to nothing.
@@ -153,25 +173,28 @@ final class PathTokens {
         } else {
             skipDigits();
         }
-        String whole = source.substring(start, at);
-        int point = at;
+        StringBuilder asJson = new StringBuilder(at == start ? "0" : current());
         if (at < source.length() && source.charAt(at) == '.') {
-            at++;
+            int point = at++;
             skipDigits();
+            asJson.append(source, point, at == point + 1 ? point : at);
         }
+        int exponent = at;
         if (at < source.length() && (source.charAt(at) | 0x20) == 'e') {
             int sign = at + 1 < source.length() && "+-".indexOf(source.charAt(at + 1)) >= 0 ? 2 : 1;
             if (isDigit(at + sign)) {
                 at += sign;
                 skipDigits();
+            } else if (sign == 2) {
+                at += sign;
+                throw syntaxError("invalid numeric literal at or near \"" + current());
             }
         }
         if (at < source.length() && isWordPart(source.charAt(at))) {
             at++;
             throw syntaxError("trailing junk after numeric literal at or near \"" + current());
         }
-        // What has nothing behind its point, or before it, is a number all the same.
-        text = at == point + 1 ? whole : source.substring(start, at);
+        text = asJson.append(source, exponent, at).toString();
     }
 
     private String current() {
@@ -188,20 +211,109 @@ final class PathTokens {
         }
     }
 
-    /// A string has the escapes of JSON.
+    private boolean sees(String prefix) {
+        return source.startsWith(prefix, at);
+    }
+
     private String string() {
-        int from = at;
+        StringBuilder string = new StringBuilder();
         at++;
-        while (at < source.length() && source.charAt(at) != '"') {
-            at += source.charAt(at) == '\\' ? 2 : 1;
+        while (!sees("\"")) {
+            if (at == source.length()) {
+                throw endedEarly("unexpected end of quoted string");
+            }
+            readCharacter(string);
         }
-        if (at >= source.length()) {
-            at = source.length();
+        at++;
+        return string.toString();
+    }
+
+    /// Strings and words have the escapes of JavaScript.
+    private void readCharacter(StringBuilder out) {
+        char c = source.charAt(at++);
+        if (c != '\\') {
+            out.append(c);
+            return;
+        }
+        start = at - 1;
+        if (at == source.length()) {
+            throw syntaxError("unexpected end after backslash at or near \"\\");
+        }
+        char escaped = source.charAt(at++);
+        int code =
+                switch (escaped) {
+                    case 'b' -> '\b';
+                    case 'f' -> '\f';
+                    case 'n' -> '\n';
+                    case 'r' -> '\r';
+                    case 't' -> '\t';
+                    case 'v' -> 0x0b;
+                    case 'x' -> hex(2, 2, "invalid hex character sequence");
+                    case 'u' -> unicodeCharacter();
+                    default -> escaped;
+                };
+        if (code == 0) {
             throw new QuorateException(
-                    ErrorCode.SYNTAX_ERROR,
-                    "unexpected end of quoted string at end of jsonpath input");
+                            ErrorCode.UNTRANSLATABLE_CHARACTER,
+                            "unsupported Unicode escape sequence")
+                    .withDetail("\\u0000 cannot be converted to text.");
+        }
+        out.appendCodePoint(code);
+    }
+
+    /// One escape, or two that form a surrogate pair.
+    private int unicodeCharacter() {
+        int code = unicodeEscape();
+        if (code > Character.MAX_CODE_POINT) {
+            throw new QuorateException(ErrorCode.SYNTAX_ERROR, "invalid Unicode code point");
+        }
+        if (code < Character.MIN_SURROGATE || code > Character.MAX_SURROGATE) {
+            return code;
+        }
+        int low = 0;
+        if (code <= Character.MAX_HIGH_SURROGATE && sees("\\u")) {
+            at += 2;
+            low = unicodeEscape();
+        }
+        if (low >= Character.MIN_LOW_SURROGATE && low <= Character.MAX_LOW_SURROGATE) {
+            return Character.toCodePoint((char) code, (char) low);
+        }
+        throw new QuorateException(
+                        ErrorCode.INVALID_TEXT_REPRESENTATION,
+                        "invalid input syntax for type jsonpath")
+                .withDetail(
+                        low >= Character.MIN_HIGH_SURROGATE && low <= Character.MAX_HIGH_SURROGATE
+                                ? "Unicode high surrogate must not follow a high surrogate."
+                                : "Unicode low surrogate must follow a high surrogate.");
+    }
+
+    private int unicodeEscape() {
+        String problem = "invalid unicode sequence";
+        if (!sees("{")) {
+            return hex(4, 4, problem);
         }
         at++;
-        return ((Json.Text) JsonValues.parse(source.substring(from, at))).value();
+        int code = hex(1, 6, problem);
+        if (!sees("}")) {
+            throw syntaxError(problem + " at or near \"" + current());
+        }
+        at++;
+        return code;
+    }
+
+    private int hex(int digitsMin, int digitsMax, String problem) {
+        int from = at;
+        while (at < Math.min(source.length(), from + digitsMax)
+                && HexFormat.isHexDigit(source.charAt(at))) {
+            at++;
+        }
+        if (at - from < digitsMin) {
+            throw syntaxError(problem + " at or near \"" + current());
+        }
+        return HexFormat.fromHexDigits(source, from, at);
+    }
+
+    private static QuorateException endedEarly(String problem) {
+        return new QuorateException(ErrorCode.SYNTAX_ERROR, problem + " at end of jsonpath input");
     }
 }

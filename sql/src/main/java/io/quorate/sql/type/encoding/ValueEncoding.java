@@ -146,7 +146,7 @@ public final class ValueEncoding {
             case NUMERIC -> getNumeric(reader);
             case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN, VOID, JSON ->
                     reader.getRaw(reader.remaining()).toUtf8();
-            case JSONPATH -> JsonPath.parse(reader.getRaw(reader.remaining()).toUtf8());
+            case JSONPATH -> JsonPath.parseStored(reader.getRaw(reader.remaining()).toUtf8());
             case JSONB -> JsonBytes.read(reader);
             case BYTEA -> reader.getRaw(reader.remaining());
             case INTERVAL -> {

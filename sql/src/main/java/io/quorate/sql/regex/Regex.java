@@ -1,0 +1,65 @@
+package io.quorate.sql.regex;
+
+import io.quorate.sql.regex.Dfa.Mode;
+import java.lang.ref.WeakReference;
+
+/// A regular expression in PostgreSQL's dialect. For many threads.
+public final class Regex {
+    private final String pattern;
+    private final String flags;
+
+    /// Weak, because cached plans and `jsonpath` values hold patterns and do not count their automata.
+    private volatile WeakReference<Automata> compiled = new WeakReference<>(null);
+
+    private Regex(String pattern, String flags) {
+        this.pattern = pattern;
+        this.flags = flags;
+    }
+
+    /// 2201B for an invalid or too complex pattern, 22023 for an unknown flag.
+    ///
+    /// @param flags the letters of the embedded options; `g` is allowed and left to the caller
+    public static Regex compile(String pattern, String flags) {
+        Regex regex = deferred(pattern, flags);
+        regex.automata();
+        return regex;
+    }
+
+    /// As [#compile], but errors wait for the first search.
+    public static Regex deferred(String pattern, String flags) {
+        return new Regex(pattern, flags);
+    }
+
+    public boolean isOf(String otherPattern, String otherFlags) {
+        return pattern.equals(otherPattern) && flags.equals(otherFlags);
+    }
+
+    /// Whether it matches anywhere in the text.
+    public boolean isIn(String text) {
+        Automata automata = automata();
+        Search search = new Search(automata, text);
+        if (automata.root.hasBackReferences) {
+            return new Matches(search, 0).find();
+        }
+        Mode mode = automata.isAnchoredAtStart ? Mode.FORWARD : Mode.FORWARD_ANYWHERE;
+        return search.scan(automata.ofRoot(mode), 0, text.length()).next() != Scan.NONE;
+    }
+
+    public Matches in(String text) {
+        return in(text, 0);
+    }
+
+    /// The matches that start at an index or later. Anchors and lookbehinds still see the text before it.
+    public Matches in(String text, int from) {
+        return new Matches(new Search(automata(), text), from);
+    }
+
+    private Automata automata() {
+        Automata automata = compiled.get();
+        if (automata == null) {
+            automata = RegexParser.parse(pattern, flags);
+            compiled = new WeakReference<>(automata);
+        }
+        return automata;
+    }
+}

@@ -1,0 +1,5 @@
+/// Tests of regular expressions.
+@NullMarked
+package io.quorate.sql.regex;
+
+import org.jspecify.annotations.NullMarked;
