@@ -371,6 +371,10 @@ final class SessionStatements {
 
     private SettingValue settingValue() {
         Token token = tokens.peek();
+        if (token.kind() == TokenKind.IDENTIFIER
+                && (token.text().contains(",") || token.text().contains("\""))) {
+            return new SettingValue.QuotedName(tokens.next().text(), token.position());
+        }
         boolean word = token.isColumnName() || token.isTypeOrFunctionName();
         if (word || token.kind() == TokenKind.STRING || tokens.atAny("true", "false", "on")) {
             return text(tokens.next());

@@ -7,6 +7,7 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.resolve.TypeBinder;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
+import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.session.setting.SearchPath;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.type.SqlType;
@@ -78,8 +79,12 @@ final class SettingStatements {
                     switch (value) {
                         case SessionStatement.SettingValue.Text text ->
                                 name.equals("search_path")
-                                        ? SearchPath.element(text.text())
+                                        ? SearchPath.element(text.text(), session.newestSchema())
                                         : text.text();
+                        case SessionStatement.SettingValue.QuotedName quoted ->
+                                name.equals("search_path")
+                                        ? Identifiers.quote(quoted.name())
+                                        : quoted.name();
                         case SessionStatement.SettingValue.Number number -> number.text();
                         case SessionStatement.SettingValue.Interval interval -> hoursOf(interval);
                     });

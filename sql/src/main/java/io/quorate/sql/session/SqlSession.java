@@ -609,7 +609,7 @@ public final class SqlSession implements Session {
     }
 
     /// Where privileges are looked up: unlike rows, they are never those of an older snapshot.
-    private Schema newestSchema() {
+    Schema newestSchema() {
         return transactions != null && transactions.changesSchema()
                 ? transactions.schema()
                 : services.schemas().catalog().schema(database);

@@ -21,6 +21,9 @@ public sealed interface SessionStatement extends Statement {
         /// A word or a string; words are folded.
         record Text(String text, int position) implements SettingValue {}
 
+        /// A name in double quotes that contains a comma or a quote, and so could be mistaken for a list.
+        record QuotedName(String name, int position) implements SettingValue {}
+
         /// With its sign.
         record Number(String text, int position) implements SettingValue {}
 

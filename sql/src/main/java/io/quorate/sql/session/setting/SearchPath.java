@@ -16,11 +16,10 @@ public final class SearchPath {
     private SearchPath() {}
 
     /// Writes one argument of SET as it appears in the list. An argument that is already in list syntax,
-    /// such as `'a, b'`, is kept.
-    public static String element(String argument) {
-        return argument.contains(",") || argument.startsWith("\"")
-                ? argument
-                : Identifiers.quote(argument);
+    /// such as `'a, b'`, is kept, unless a schema has that very name.
+    public static String element(String argument, Schema schema) {
+        boolean isList = argument.contains(",") || argument.startsWith("\"");
+        return isList && !schema.hasNamespace(argument) ? argument : Identifiers.quote(argument);
     }
 
     /// The listed schemas that exist and that the role may use, each once. The temporary schema comes first unless it is listed.
