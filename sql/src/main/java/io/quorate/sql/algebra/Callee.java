@@ -3,6 +3,7 @@ package io.quorate.sql.algebra;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
@@ -36,7 +37,7 @@ public record Callee(
                 resolved.resultType(),
                 resolved.function().strict(),
                 resolved.function().returnsSet(),
-                resolved.function().volatility(),
+                SettingDependence.volatility(resolved.function(), resolved.argumentTypes()),
                 resolved.implementation());
     }
 
@@ -50,7 +51,7 @@ public record Callee(
                 resolved.resultType(),
                 operator.function().strict(),
                 false,
-                operator.function().volatility(),
+                SettingDependence.volatility(operator.function(), resolved.argumentTypes()),
                 resolved.implementation());
     }
 

@@ -1,17 +1,55 @@
 package io.quorate.sql.function;
 
+import io.quorate.sql.type.SqlType;
+import java.util.List;
+
 /// The functions that PostgreSQL declares immutable although they read a setting or the catalog. They keep that label in
 /// `pg_proc` and may be indexed, but only the gateway evaluates them.
 public final class SettingDependence {
     private static final int AGE_OF_TIMESTAMPTZ = 1199;
     private static final int PG_PARTITION_ROOT = 3424;
 
+    private static final int QUOTE_LITERAL = 1285;
+    private static final int QUOTE_NULLABLE = 1290;
+    private static final int TEXT_CONCAT_ANY = 2003;
+    private static final int ANY_CONCAT_TEXT = 2004;
+
     private SettingDependence() {}
+
+    /// The volatility of one call. `text || any` and its kin are declared stable, but PostgreSQL inlines them as casts
+    /// to text, and most of those are immutable.
+    public static Volatility volatility(SqlFunction function, List<SqlType> argumentTypes) {
+        return castsToText(function.oid())
+                        && argumentTypes.stream().allMatch(SettingDependence::hasImmutableText)
+                ? Volatility.IMMUTABLE
+                : function.volatility();
+    }
+
+    /// Whether PostgreSQL declares the type's output function immutable. Those of floats and `bytea` are, although
+    /// they read a setting.
+    public static boolean hasImmutableText(SqlType type) {
+        return switch (type.kind()) {
+            case DATE, TIMESTAMP, TIMESTAMPTZ, INTERVAL, MONEY, ENUM -> false;
+            case ARRAY, RANGE, MULTIRANGE, RECORD, PSEUDO -> false;
+            case OID -> type.sameTypeAs(SqlType.OID) || type.sameTypeAs(SqlType.XID);
+            case BOOL, INT2, INT4, INT8, UNSIGNED8, FLOAT4, FLOAT8, NUMERIC, TIME, TIMETZ -> true;
+            case TEXT, VARCHAR, BPCHAR, CHAR, NAME, UNKNOWN, BYTEA, BIT, VARBIT, UUID -> true;
+            case JSON, JSONB, JSONPATH, VECTOR, CUSTOM, VOID -> true;
+        };
+    }
 
     /// Whether the result depends on the arguments alone, so that any node may compute it.
     public static boolean isPure(int functionOid, Volatility declared) {
         return declared == Volatility.IMMUTABLE
                 && functionOid != AGE_OF_TIMESTAMPTZ
-                && functionOid != PG_PARTITION_ROOT;
+                && functionOid != PG_PARTITION_ROOT
+                && !castsToText(functionOid);
+    }
+
+    private static boolean castsToText(int functionOid) {
+        return switch (functionOid) {
+            case QUOTE_LITERAL, QUOTE_NULLABLE, TEXT_CONCAT_ANY, ANY_CONCAT_TEXT -> true;
+            default -> false;
+        };
     }
 }

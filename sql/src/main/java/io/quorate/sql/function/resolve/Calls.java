@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// Wraps implementations with what every call needs: the rule for nulls and the gathering of
 /// variadic arguments.
 public final class Calls {
+    /// The one function for which a null `VARIADIC` array is no arguments, rather than a null result.
+    private static final int FORMAT = 3539;
+
     private Calls() {}
 
     /// @param expanded the arguments from the variadic parameter on are to be gathered to an array
@@ -40,13 +43,17 @@ public final class Calls {
         SqlType element = Check.present(types.getLast().element(), "arrays have elements");
         Implementation spread =
                 (context, arguments) -> {
-                    if (!(arguments[fixed] instanceof SqlArray array)) {
+                    if (arguments[fixed] == null && function.oid() != FORMAT) {
                         return null;
                     }
+                    @Nullable Object[] elements =
+                            arguments[fixed] instanceof SqlArray array
+                                    ? array.toArray()
+                                    : new Object[0];
                     List<SqlType> each = new ArrayList<>(types.subList(0, fixed));
-                    each.addAll(Collections.nCopies(array.size(), element));
-                    @Nullable Object[] all = Arrays.copyOf(arguments, fixed + array.size());
-                    System.arraycopy(array.toArray(), 0, all, fixed, array.size());
+                    each.addAll(Collections.nCopies(elements.length, element));
+                    @Nullable Object[] all = Arrays.copyOf(arguments, fixed + elements.length);
+                    System.arraycopy(elements, 0, all, fixed, elements.length);
                     return function.binding()
                             .bind(new Signature(List.copyOf(each), result))
                             .call(context, all);
