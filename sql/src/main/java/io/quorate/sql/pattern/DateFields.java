@@ -4,9 +4,9 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DateField.Calendar;
 import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.datetime.Zone;
 import java.time.LocalDate;
 import java.time.Year;
-import java.time.ZoneId;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -111,7 +111,7 @@ final class DateFields {
         return days();
     }
 
-    long timestamp(ZoneId zone) {
+    long timestamp(Zone zone) {
         long time = time();
         long local = DateTimes.timestamp(days(), time);
         int hours = get(Slot.ZONE_HOURS);

@@ -2,10 +2,10 @@ package io.quorate.sql.pattern;
 
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.Zone;
 import io.quorate.sql.type.datetime.Zones;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
-import java.time.ZoneId;
 import java.time.format.TextStyle;
 import java.time.temporal.IsoFields;
 import java.util.Locale;
@@ -39,7 +39,7 @@ record DateParts(
                 offsetSeconds);
     }
 
-    static DateParts ofTimestamptz(long utc, ZoneId zone) {
+    static DateParts ofTimestamptz(long utc, Zone zone) {
         long offsetSeconds = DateTimes.offsetSeconds(utc, zone);
         return ofTimestamp(
                 utc + offsetSeconds * DateTimes.MICROS_PER_SECOND,

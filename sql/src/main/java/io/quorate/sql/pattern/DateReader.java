@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DatePattern.Element;
 import io.quorate.sql.type.datetime.DateTimes;
-import java.time.ZoneId;
+import io.quorate.sql.type.datetime.Zone;
 import java.util.List;
 
 /// `to_date` and `to_timestamp`: goes through pattern and text side by side and notes the fields;
@@ -54,7 +54,7 @@ public final class DateReader {
     /// Microseconds since 2000-01-01 UTC.
     ///
     /// @param zone that the text means unless it names another
-    public static long timestamp(String text, String pattern, ZoneId zone) {
+    public static long timestamp(String text, String pattern, Zone zone) {
         DateReader reader = new DateReader(text, pattern);
         reader.read();
         return reader.fields.timestamp(zone);

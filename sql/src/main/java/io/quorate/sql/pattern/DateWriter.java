@@ -5,9 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DatePattern.Element;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.Zone;
 import java.time.LocalDate;
 import java.time.Month;
-import java.time.ZoneId;
 import java.time.format.TextStyle;
 import java.util.Locale;
 
@@ -29,7 +29,7 @@ public final class DateWriter {
     }
 
     /// @param utc finite
-    public static String ofTimestamptz(long utc, ZoneId zone, String pattern) {
+    public static String ofTimestamptz(long utc, Zone zone, String pattern) {
         return new DateWriter(DateParts.ofTimestamptz(utc, zone)).write(pattern);
     }
 

@@ -3,7 +3,7 @@ package io.quorate.sql.row;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimes;
-import java.time.ZoneId;
+import io.quorate.sql.type.datetime.Zone;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -29,7 +29,7 @@ public record KeyBracket(@Nullable Object floor, @Nullable Object ceiling) {
 
     /// @param zone the session's time zone
     public static KeyBracket of(
-            SqlType column, SqlType operand, Object value, Supplier<ZoneId> zone) {
+            SqlType column, SqlType operand, Object value, Supplier<Zone> zone) {
         return switch (column.kind()) {
             case INT2 -> integer((Long) value, Short.MIN_VALUE, Short.MAX_VALUE);
             case INT4 -> integer((Long) value, Integer.MIN_VALUE, Integer.MAX_VALUE);
@@ -76,7 +76,7 @@ public record KeyBracket(@Nullable Object floor, @Nullable Object ceiling) {
     }
 
     private static KeyBracket time(
-            TypeKind column, TypeKind operand, long value, Supplier<ZoneId> zone) {
+            TypeKind column, TypeKind operand, long value, Supplier<Zone> zone) {
         long micros = operand == TypeKind.DATE ? DateTimes.comparedAsTimestamp(value) : value;
         if (column == TypeKind.TIMESTAMPTZ) {
             return exactly(DateTimes.comparedAsInstant(micros, zone.get()));

@@ -1,5 +1,6 @@
 package io.quorate.sql.type;
 
+import io.quorate.sql.type.datetime.Zone;
 import java.time.ZoneId;
 
 /// What the conversions between values and text take from the session. Immutable; a session makes
@@ -15,7 +16,7 @@ import java.time.ZoneId;
 ///     microseconds since 2000-01-01 UTC
 /// @param names what the `reg…` types are called
 public record SessionFormat(
-        ZoneId zone,
+        Zone zone,
         DateStyle dateStyle,
         DateOrder dateOrder,
         IntervalStyle intervalStyle,
@@ -49,7 +50,7 @@ public record SessionFormat(
     /// for.
     public static final SessionFormat DEFAULT =
             new SessionFormat(
-                    ZoneId.of("UTC"),
+                    Zone.of(ZoneId.of("UTC")),
                     DateStyle.ISO,
                     DateOrder.MDY,
                     IntervalStyle.POSTGRES,
@@ -58,7 +59,7 @@ public record SessionFormat(
                     0,
                     ObjectNames.NONE);
 
-    public SessionFormat withZone(ZoneId newZone) {
+    public SessionFormat withZone(Zone newZone) {
         return new SessionFormat(
                 newZone,
                 dateStyle,

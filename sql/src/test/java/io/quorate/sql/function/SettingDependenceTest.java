@@ -15,9 +15,9 @@ import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
 import io.quorate.sql.type.Types;
 import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.datetime.Zones;
 import io.quorate.sql.type.encoding.TypeText;
 import java.lang.reflect.Proxy;
-import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class SettingDependenceTest {
     private static final SessionFormat OTHER =
             new SessionFormat(
-                    ZoneId.of("Asia/Kathmandu"),
+                    Zones.ofName("Asia/Kathmandu"),
                     SessionFormat.DateStyle.GERMAN,
                     SessionFormat.DateOrder.DMY,
                     SessionFormat.IntervalStyle.ISO_8601,

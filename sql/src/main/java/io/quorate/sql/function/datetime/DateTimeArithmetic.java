@@ -8,8 +8,8 @@ import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.Zone;
 import java.time.LocalDate;
-import java.time.ZoneId;
 
 /// Operators of dates, times and intervals. Months are added first, cut to the end of the month,
 /// then days, then the time; with time zone all but the time is reckoned on the wall clock.
@@ -71,12 +71,14 @@ public final class DateTimeArithmetic {
 
     private static void times(Registry registry) {
         registry.function(
-                "time_pl_interval", (c, a) -> onClock(longAt(a, 0) + intervalAt(a, 1).micros()));
+                "time_pl_interval",
+                (c, a) -> DateTimes.onClock(longAt(a, 0), intervalAt(a, 1).micros()));
         registry.function(
-                "time_mi_interval", (c, a) -> onClock(longAt(a, 0) - intervalAt(a, 1).micros()));
+                "time_mi_interval",
+                (c, a) -> DateTimes.onClock(longAt(a, 0), backward(intervalAt(a, 1))));
         registry.function(
                 "interval_pl_time(interval,time)",
-                (c, a) -> onClock(longAt(a, 1) + intervalAt(a, 0).micros()));
+                (c, a) -> DateTimes.onClock(longAt(a, 1), intervalAt(a, 0).micros()));
         registry.function(
                 "time_mi_time", (c, a) -> new Interval(0, 0, longAt(a, 0) - longAt(a, 1)));
     }
@@ -105,8 +107,9 @@ public final class DateTimeArithmetic {
         return DateTimes.timestamp(date, time);
     }
 
-    private static long onClock(long micros) {
-        return Math.floorMod(micros, DateTimes.MICROS_PER_DAY);
+    /// How far subtracting an interval moves a clock.
+    static long backward(Interval span) {
+        return -(span.micros() % DateTimes.MICROS_PER_DAY);
     }
 
     /// On the wall clock.
@@ -120,15 +123,11 @@ public final class DateTimeArithmetic {
             days = DateTimes.fromLocalDate(moved);
         }
         long whole = DateTimes.timestamp(days + span.days(), DateTimes.microsOfDay(timestamp));
-        try {
-            return DateTimes.checkTimestamp(Math.addExact(whole, span.micros()));
-        } catch (ArithmeticException overflow) {
-            throw FunctionErrors.dateTimeOverflow("timestamp out of range");
-        }
+        return DateTimes.plusMicros(whole, span.micros());
     }
 
     /// Months and days on the zone's wall clock, the time as it passes.
-    public static long addZoned(long instant, Interval span, ZoneId zone) {
+    public static long addZoned(long instant, Interval span, Zone zone) {
         if (!DateTimes.isTimestampFinite(instant)) {
             return instant;
         }

@@ -12,13 +12,13 @@ import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.Zone;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.datetime.Zones;
 import io.quorate.sql.type.numeric.Numeric;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
-import java.time.ZoneId;
 import java.time.temporal.IsoFields;
 import java.time.temporal.TemporalAdjusters;
 import java.util.Locale;
@@ -66,7 +66,7 @@ public final class DateTimeFields {
                 (c, a) ->
                         DateTimes.isTimestampFinite(longAt(a, 1))
                                 ? truncateZoned(
-                                        field(a), longAt(a, 1), Zones.parse(textAt(a, 2)).id())
+                                        field(a), longAt(a, 1), Zones.parse(textAt(a, 2)).rules())
                                 : a[1]);
         registry.function("interval_trunc", (c, a) -> truncate(field(a), intervalAt(a, 1)));
     }
@@ -269,7 +269,7 @@ public final class DateTimeFields {
         return whole.add(Numeric.of(micros).divide(Numeric.of(DateTimes.MICROS_PER_DAY)));
     }
 
-    private static long truncateZoned(String field, long instant, ZoneId zone) {
+    private static long truncateZoned(String field, long instant, Zone zone) {
         if (!DateTimes.isTimestampFinite(instant)) {
             return instant;
         }
@@ -278,7 +278,7 @@ public final class DateTimeFields {
         // Within a day the offset stays: an hour that comes twice is not mixed up.
         return switch (field) {
             case "hour", "minute", "second", "milliseconds", "microseconds" ->
-                    instant - (local - cut);
+                    DateTimes.checkTimestamp(instant - (local - cut));
             default -> DateTimes.toUtc(cut, zone);
         };
     }

@@ -15,12 +15,12 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.datetime.Zone;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.datetime.Zones;
 import io.quorate.sql.type.encoding.TypeText;
 import java.time.DateTimeException;
 import java.time.LocalDate;
-import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /// The clock, the making of dates and times from their parts, ages, zones.
@@ -76,8 +76,7 @@ public final class DateTimeFunctions {
         }
         Interval interval = (Interval) length;
         return switch (type) {
-            case "time" ->
-                    Math.floorMod((Long) start + interval.micros(), DateTimes.MICROS_PER_DAY);
+            case "time" -> DateTimes.onClock((Long) start, interval.micros());
             case "timestamp" -> DateTimeArithmetic.add((Long) start, interval);
             default -> DateTimeArithmetic.addZoned((Long) start, interval, context.format().zone());
         };
@@ -98,11 +97,19 @@ public final class DateTimeFunctions {
             throw FunctionErrors.unsupported(
                     "timestamps cannot be binned into intervals containing months or years");
         }
-        long micros = step.days() * DateTimes.MICROS_PER_DAY + step.micros();
-        if (micros <= 0) {
-            throw FunctionErrors.dateTimeOverflow("stride must be greater than zero");
+        try {
+            long micros =
+                    Math.addExact(
+                            Math.multiplyExact(DateTimes.MICROS_PER_DAY, step.days()),
+                            step.micros());
+            if (micros <= 0) {
+                throw FunctionErrors.dateTimeOverflow("stride must be greater than zero");
+            }
+            return DateTimes.plusMicros(
+                    time, -Math.floorMod(Math.subtractExact(time, origin), micros));
+        } catch (ArithmeticException overflow) {
+            throw FunctionErrors.dateTimeOverflow("interval out of range");
         }
-        return DateTimes.checkTimestamp(time - Math.floorMod(time - origin, micros));
     }
 
     private static void making(Registry registry) {
@@ -131,13 +138,16 @@ public final class DateTimeFunctions {
                 "timestamp_zone", finite((c, a) -> Zones.parse(textAt(a, 0)).toUtc(longAt(a, 1))));
         registry.function(
                 "timestamptz_zone",
-                finite((c, a) -> Zones.parse(textAt(a, 0)).toLocal(longAt(a, 1))));
+                finite((c, a) ->
+                        DateTimes.checkTimestamp(Zones.parse(textAt(a, 0)).toLocal(longAt(a, 1)))));
         registry.function(
                 "timestamp_izone",
-                finite((c, a) -> shifted(longAt(a, 1), -offsetMicros(intervalAt(a, 0)))));
+                finite((c, a) ->
+                        DateTimes.plusMicros(longAt(a, 1), -offsetMicros(intervalAt(a, 0)))));
         registry.function(
                 "timestamptz_izone",
-                finite((c, a) -> shifted(longAt(a, 1), offsetMicros(intervalAt(a, 0)))));
+                finite((c, a) ->
+                        DateTimes.plusMicros(longAt(a, 1), offsetMicros(intervalAt(a, 0)))));
     }
 
     private static Implementation finite(Implementation inner) {
@@ -147,16 +157,12 @@ public final class DateTimeFunctions {
                         : arguments[1];
     }
 
-    private static long shifted(long timestamp, long micros) {
-        return DateTimes.checkTimestamp(timestamp + micros);
-    }
-
     private static void ages(Registry registry) {
         registry.function("timestamp_age", (c, a) -> age(longAt(a, 0), longAt(a, 1)));
         registry.function(
                 "timestamptz_age",
                 (c, a) -> {
-                    ZoneId zone = c.format().zone();
+                    Zone zone = c.format().zone();
                     return age(
                             DateTimes.toLocal(longAt(a, 0), zone),
                             DateTimes.toLocal(longAt(a, 1), zone));
@@ -265,7 +271,11 @@ public final class DateTimeFunctions {
                             + TypeText.encode(SqlType.INTERVAL, span, SessionFormat.DEFAULT)
                             + "\" must not include months or days");
         }
-        return (int) (span.micros() / DateTimes.MICROS_PER_SECOND);
+        long seconds = span.micros() / DateTimes.MICROS_PER_SECOND;
+        if (seconds != (int) seconds) {
+            throw FunctionErrors.dateTimeOverflow("timestamp out of range");
+        }
+        return (int) seconds;
     }
 
     private static long offsetMicros(Interval span) {

@@ -5,6 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.datetime.ZonedTime;
 import io.quorate.sql.type.numeric.Numeric;
@@ -54,9 +55,10 @@ public record InRange(SqlType column, SqlType offset) {
             case TIME -> times((Long) value, (Long) base, (Interval) distance, subtract, less);
             case TIMETZ -> {
                 ZonedTime zoned = (ZonedTime) base;
-                long moved =
-                        subtract ? -((Interval) distance).micros() : ((Interval) distance).micros();
-                checkSign(((Interval) distance).micros());
+                long micros = ((Interval) distance).micros();
+                checkSign(micros);
+                // No two times of day are further apart, so the sum cannot overflow.
+                long moved = Math.min(micros, 3 * DateTimes.MICROS_PER_DAY) * (subtract ? -1 : 1);
                 int order =
                         ((ZonedTime) value)
                                 .compareTo(

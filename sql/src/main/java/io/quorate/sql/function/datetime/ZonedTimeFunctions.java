@@ -23,7 +23,7 @@ public final class ZonedTimeFunctions {
                 "timetz_pl_interval", (c, a) -> timeAt(a, 0).plusMicros(intervalAt(a, 1).micros()));
         registry.function(
                 "timetz_mi_interval",
-                (c, a) -> timeAt(a, 0).plusMicros(-intervalAt(a, 1).micros()));
+                (c, a) -> timeAt(a, 0).plusMicros(DateTimeArithmetic.backward(intervalAt(a, 1))));
         registry.function(
                 "interval_pl_timetz(interval,timetz)",
                 (c, a) -> timeAt(a, 1).plusMicros(intervalAt(a, 0).micros()));

@@ -174,7 +174,7 @@ public final class SystemFunctions {
         registry.function("to_regtype", (c, a) -> names(c).oidOf(SqlType.REGTYPE, textAt(a, 0)));
         registry.function("pg_num_nulls", (c, a) -> countNulls(a));
         registry.function("pg_num_nonnulls", (c, a) -> a.length - countNulls(a));
-        registry.function("pg_size_pretty", (c, a) -> prettySize(longAt(a, 0)));
+        SizeFunctions.register(registry);
     }
 
     private static ObjectNames names(CallContext context) {
@@ -187,23 +187,6 @@ public final class SystemFunctions {
             nulls += argument == null ? 1 : 0;
         }
         return nulls;
-    }
-
-    /// In the largest unit of which there are less than 10,240 (rounded by half units).
-    private static String prettySize(long bytes) {
-        String[] units = {"bytes", "kB", "MB", "GB", "TB", "PB"};
-        if (Math.abs(bytes) < 10 * 1024) {
-            return bytes + " bytes";
-        }
-        // One bit is kept for the rounding.
-        long halves = bytes / 512;
-        int unit = 1;
-        while (unit < units.length - 1 && Math.abs(halves) >= 2 * 10 * 1024 - 1) {
-            halves /= 1024;
-            unit++;
-        }
-        long rounded = (halves + (halves < 0 ? -1 : 1)) / 2;
-        return rounded + " " + units[unit];
     }
 
     private static void sequences(Registry registry) {

@@ -6,7 +6,6 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimeParts.Part;
 import io.quorate.sql.type.datetime.DateTimeToken.Kind;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +96,7 @@ public final class DateTimeParser {
             return new ZonedTime(time.micros(), offsetSeconds);
         }
         if (!parts.hasDate()) {
-            ZoneId written = zone == null ? format.zone() : zone.id();
+            Zone written = zone == null ? format.zone() : zone.rules();
             return ZonedTime.today(time.micros(), written, format.transactionMicros());
         }
         long local = DateTimes.timestamp(date.days(), time.micros());
@@ -323,12 +322,12 @@ public final class DateTimeParser {
     }
 
     private void readZone(String name, @Nullable NamedZone abbreviated) {
-        ZoneId id = abbreviated == null ? Zones.find(name) : abbreviated.id();
+        Zone id = abbreviated == null ? Zones.find(name) : abbreviated.rules();
         if (id == null) {
             throw parts.invalid();
         }
         parts.settle(Part.ZONE);
-        if (abbreviated != null && id instanceof ZoneOffset offset) {
+        if (abbreviated != null && id instanceof RegionZone(ZoneOffset offset)) {
             // As good as a written offset, which `dst` may add to.
             offsetSeconds += offset.getTotalSeconds();
         } else {

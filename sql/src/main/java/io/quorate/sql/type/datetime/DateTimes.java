@@ -2,14 +2,9 @@ package io.quorate.sql.type.datetime;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.TypeErrors;
-import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.zone.ZoneOffsetTransition;
-import java.time.zone.ZoneRules;
 
 /// The calendar behind date, time and timestamp: the proleptic Gregorian one, days and microseconds
 /// counted from 2000-01-01.
@@ -96,8 +91,22 @@ public final class DateTimes {
         return checkTimestamp(micros);
     }
 
+    /// A finite timestamp moved by any amount; 22008 outside of the range.
+    public static long plusMicros(long timestamp, long micros) {
+        try {
+            return checkTimestamp(Math.addExact(timestamp, micros));
+        } catch (ArithmeticException overflow) {
+            throw timestampOutOfRange();
+        }
+    }
+
+    /// A time of day moved by any amount, around the clock.
+    public static long onClock(long microsOfDay, long micros) {
+        return Math.floorMod(microsOfDay + micros % MICROS_PER_DAY, MICROS_PER_DAY);
+    }
+
     /// The wall clock of a zone at an instant.
-    public static long toLocal(long utcMicros, ZoneId zone) {
+    public static long toLocal(long utcMicros, Zone zone) {
         if (!isTimestampFinite(utcMicros)) {
             return utcMicros;
         }
@@ -107,21 +116,12 @@ public final class DateTimes {
     /// The instant at which the wall clock of a zone shows a time. In the hour that summer time
     /// skips the clock is read as if not yet moved; of the hour that comes twice, the second is
     /// meant.
-    public static long toUtc(long localMicros, ZoneId zone) {
+    public static long toUtc(long localMicros, Zone zone) {
         if (!isTimestampFinite(localMicros)) {
             return localMicros;
         }
-        LocalDateTime local = toLocalDateTime(localMicros);
-        ZoneRules rules = zone.getRules();
-        ZoneOffsetTransition transition = rules.getTransition(local);
-        ZoneOffset offset;
-        if (transition == null) {
-            offset = rules.getOffset(local);
-        } else {
-            offset =
-                    transition.isGap() ? transition.getOffsetBefore() : transition.getOffsetAfter();
-        }
-        return checkTimestamp(localMicros - offset.getTotalSeconds() * MICROS_PER_SECOND);
+        long offsetSeconds = zone.offsetOfLocal(unixSeconds(localMicros));
+        return checkTimestamp(localMicros - offsetSeconds * MICROS_PER_SECOND);
     }
 
     /// A date's midnight for comparisons: one that is out of range lies above all finite timestamps.
@@ -135,7 +135,7 @@ public final class DateTimes {
     }
 
     /// [#toUtc] for comparisons: a result that is out of range lies beyond all finite instants.
-    public static long comparedAsInstant(long local, ZoneId zone) {
+    public static long comparedAsInstant(long local, Zone zone) {
         long end = TIMESTAMP_INFINITY - 1;
         if (local == end) {
             return end;
@@ -148,9 +148,12 @@ public final class DateTimes {
     }
 
     /// East of Greenwich positive.
-    public static long offsetSeconds(long utcMicros, ZoneId zone) {
-        long seconds = Math.floorDiv(utcMicros, MICROS_PER_SECOND) + EPOCH_SECONDS;
-        return zone.getRules().getOffset(Instant.ofEpochSecond(seconds)).getTotalSeconds();
+    public static long offsetSeconds(long utcMicros, Zone zone) {
+        return zone.offsetAt(unixSeconds(utcMicros));
+    }
+
+    static long unixSeconds(long micros) {
+        return Math.floorDiv(micros, MICROS_PER_SECOND) + EPOCH_SECONDS;
     }
 
     public static LocalDateTime toLocalDateTime(long micros) {
@@ -167,9 +170,16 @@ public final class DateTimes {
         for (int i = precision; i < 6; i++) {
             unit *= 10;
         }
-        return micros >= 0
-                ? (micros + unit / 2) / unit * unit
-                : -((-micros + unit / 2) / unit * unit);
+        try {
+            return (micros >= 0
+                            ? Math.addExact(micros, unit / 2)
+                            : Math.subtractExact(micros, unit / 2))
+                    / unit
+                    * unit;
+        } catch (ArithmeticException overflow) {
+            // Only an interval comes this close to the end of a long.
+            throw TypeErrors.dateTimeOverflow("interval out of range");
+        }
     }
 
     static RuntimeException timestampOutOfRange() {

@@ -72,7 +72,7 @@ public record Interval(int months, int days, long micros) {
     /// The steps and roundings are PostgreSQL's, so that the last microsecond agrees.
     private Interval scaled(double exactMonths, double exactDays, double exactMicros) {
         int wholeMonths = toInt(exactMonths);
-        int wholeDays = toInt(exactDays);
+        long wholeDays = toInt(exactDays);
         double monthRemainderDays = roundMicro((exactMonths - wholeMonths) * DAYS_PER_MONTH);
         double secondRemainder =
                 roundMicro(
@@ -88,7 +88,7 @@ public record Interval(int months, int days, long micros) {
         if (Double.isNaN(time) || Math.abs(time) >= 0x1p63) {
             throw outOfRange();
         }
-        return new Interval(wholeMonths, wholeDays, (long) time);
+        return new Interval(wholeMonths, toInt((double) wholeDays), (long) time);
     }
 
     private static int toInt(double value) {

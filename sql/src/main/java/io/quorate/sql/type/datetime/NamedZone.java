@@ -1,27 +1,24 @@
 package io.quorate.sql.type.datetime;
 
-import java.time.Instant;
-import java.time.ZoneId;
-
 /// What a name for a time zone means.
 ///
 /// @param isAbbreviation whether it stands for an offset, so that no date is needed
 /// @param isStandard whether the clock never has summer time: `MSK` is Moscow's winter, whatever that was
 ///     in a year
-public record NamedZone(ZoneId id, boolean isAbbreviation, boolean isStandard) {
-    static NamedZone ofFullName(ZoneId id) {
-        return new NamedZone(id, false, false);
+public record NamedZone(Zone rules, boolean isAbbreviation, boolean isStandard) {
+    static NamedZone ofFullName(Zone rules) {
+        return new NamedZone(rules, false, false);
     }
 
     boolean needsDate() {
-        return !isAbbreviation && !id.getRules().isFixedOffset();
+        return !isAbbreviation && !rules.isFixed();
     }
 
     /// East of Greenwich.
     public long offsetSeconds(long utcMicros) {
         return isStandard
-                ? id.getRules().getStandardOffset(instant(utcMicros)).getTotalSeconds()
-                : DateTimes.offsetSeconds(utcMicros, id);
+                ? rules.standardOffsetAt(DateTimes.unixSeconds(utcMicros))
+                : DateTimes.offsetSeconds(utcMicros, rules);
     }
 
     /// As [DateTimes#toLocal].
@@ -33,15 +30,10 @@ public record NamedZone(ZoneId id, boolean isAbbreviation, boolean isStandard) {
 
     /// As [DateTimes#toUtc].
     public long toUtc(long localMicros) {
-        long instant = DateTimes.toUtc(localMicros, id);
+        long instant = DateTimes.toUtc(localMicros, rules);
         return isStandard && DateTimes.isTimestampFinite(localMicros)
                 ? DateTimes.checkTimestamp(
                         localMicros - offsetSeconds(instant) * DateTimes.MICROS_PER_SECOND)
                 : instant;
-    }
-
-    private static Instant instant(long utcMicros) {
-        return Instant.ofEpochSecond(
-                Math.floorDiv(utcMicros, DateTimes.MICROS_PER_SECOND) + DateTimes.EPOCH_SECONDS);
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.sql.type.datetime;
 
-import java.time.ZoneId;
-
 /// A value of `time with time zone`: what a clock shows, and how far east of Greenwich it hangs.
 ///
 /// @param micros since midnight, 24:00 included
@@ -10,19 +8,19 @@ public record ZonedTime(long micros, int offsetSeconds) implements Comparable<Zo
     /// transaction began.
     ///
     /// @param nowMicros when it began; microseconds since 2000-01-01 UTC
-    public static ZonedTime today(long micros, ZoneId zone, long nowMicros) {
+    public static ZonedTime today(long micros, Zone zone, long nowMicros) {
         long midnight = DateTimes.dayOf(DateTimes.toLocal(nowMicros, zone));
         return ofLocal(DateTimes.timestamp(midnight, 0) + micros, micros, zone);
     }
 
     /// @param local the wall clock, date and time
-    static ZonedTime ofLocal(long local, long micros, ZoneId zone) {
+    static ZonedTime ofLocal(long local, long micros, Zone zone) {
         long offsetMicros = local - DateTimes.toUtc(local, zone);
         return new ZonedTime(micros, (int) (offsetMicros / DateTimes.MICROS_PER_SECOND));
     }
 
     /// The clock of a zone at an instant, which is finite.
-    public static ZonedTime ofInstant(long instant, ZoneId zone) {
+    public static ZonedTime ofInstant(long instant, Zone zone) {
         int offsetSeconds = (int) DateTimes.offsetSeconds(instant, zone);
         long local = instant + offsetSeconds * DateTimes.MICROS_PER_SECOND;
         return new ZonedTime(DateTimes.microsOfDay(local), offsetSeconds);
@@ -41,7 +39,7 @@ public record ZonedTime(long micros, int offsetSeconds) implements Comparable<Zo
 
     /// Later or earlier on the same clock, which goes round.
     public ZonedTime plusMicros(long added) {
-        return new ZonedTime(micros + added, 0).onClock(offsetSeconds);
+        return new ZonedTime(DateTimes.onClock(micros, added), offsetSeconds);
     }
 
     private ZonedTime onClock(int offset) {

@@ -5,10 +5,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.TypeErrors;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,14 +19,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Time zones by the names that `SET TimeZone`, `AT TIME ZONE` and timestamps know: the JDK's tzdb
-/// without regard to case, the usual abbreviations, and offsets in the form of POSIX, of which the sign
-/// is turned over: `UTC+3` is three hours west.
+/// without regard to case, the usual abbreviations, and [the form of POSIX][PosixZone], in which the sign
+/// is reversed: `UTC+3` is three hours west.
 public final class Zones {
     public static final int OFFSET_SECONDS_MAX = 16 * 3600;
 
-    private static final Pattern POSIX =
-            Pattern.compile(
-                    "(?:[^0-9,+<-]*|<[A-Za-z0-9:+-]+>)([+-]?)(\\d{1,2})(?::(\\d{1,2}))?(?::(\\d{1,2}))?");
     private static final Pattern NUMERIC =
             Pattern.compile("([+-])(\\d{1,4}):?(\\d{1,2})?:?(\\d{1,2})?");
     private static final Pattern HOURS = Pattern.compile("[+-]?(?:\\d+(?:\\.\\d*)?|\\.\\d+)");
@@ -42,7 +37,7 @@ public final class Zones {
                     "ROC", "Asia/Taipei");
 
     private static final String ABBREVIATIONS_FILE = "zone-abbreviations.tsv";
-    private static final NavigableMap<String, ZoneId> NAMES = names();
+    private static final NavigableMap<String, Zone> NAMES = names();
     private static final Map<String, NamedZone> ABBREVIATIONS = abbreviations();
 
     private Zones() {}
@@ -76,7 +71,8 @@ public final class Zones {
             throw TypeErrors.invalidParameter("numeric time zone \"" + name + "\" out of range");
         }
         int size = (hours * 60 + minutes) * 60 + seconds;
-        return NamedZone.ofFullName(ZoneOffset.ofTotalSeconds(name.startsWith("-") ? -size : size));
+        return NamedZone.ofFullName(
+                Zone.of(ZoneOffset.ofTotalSeconds(name.startsWith("-") ? -size : size)));
     }
 
     /// The value of the setting `TimeZone` as SHOW prints it. A number is taken as hours east of
@@ -88,7 +84,7 @@ public final class Zones {
                 return posixName((int) seconds);
             }
         }
-        ZoneId zone = find(value);
+        Zone zone = find(value);
         if (zone == null) {
             throw new QuorateException(
                     ErrorCode.INVALID_PARAMETER_VALUE,
@@ -100,8 +96,8 @@ public final class Zones {
 
     /// By its full name or in the form of POSIX, such as a value that [#setting] made. 22023 where there is
     /// no such zone.
-    public static ZoneId ofName(String name) {
-        ZoneId zone = find(name);
+    public static Zone ofName(String name) {
+        Zone zone = find(name);
         if (zone == null) {
             throw TypeErrors.invalidParameter("time zone \"" + name + "\" not recognized");
         }
@@ -117,22 +113,9 @@ public final class Zones {
     }
 
     /// By name or in the form of POSIX; null where there is none.
-    static @Nullable ZoneId find(String name) {
-        ZoneId zone = NAMES.get(name);
-        if (zone != null) {
-            return zone;
-        }
-        Matcher posix = POSIX.matcher(name);
-        if (!posix.matches()) {
-            return null;
-        }
-        int seconds =
-                (number(posix.group(2)) * 60 + number(posix.group(3))) * 60
-                        + number(posix.group(4));
-        if (seconds > ZoneOffset.MAX.getTotalSeconds()) {
-            return null;
-        }
-        return ZoneOffset.ofTotalSeconds("-".equals(posix.group(1)) ? seconds : -seconds);
+    static @Nullable Zone find(String name) {
+        Zone zone = NAMES.get(name);
+        return zone != null ? zone : PosixZone.parse(name);
     }
 
     /// `PST`, `CEST`; null where it is none.
@@ -145,19 +128,8 @@ public final class Zones {
     }
 
     /// What a zone's clock is called at an instant: `PST`, or `+03` where it has no name.
-    public static String abbreviation(long utcMicros, ZoneId zone) {
-        long seconds =
-                Math.floorDiv(utcMicros, DateTimes.MICROS_PER_SECOND) + DateTimes.EPOCH_SECONDS;
-        String name =
-                DateTimeFormatter.ofPattern("zzz", Locale.ENGLISH)
-                        .format(Instant.ofEpochSecond(seconds).atZone(zone));
-        boolean isName = name.chars().allMatch(Character::isLetter) && !name.equals("Z");
-        if (isName) {
-            return name;
-        }
-        StringBuilder offset = new StringBuilder();
-        DateTimeText.appendOffset(offset, DateTimes.offsetSeconds(utcMicros, zone));
-        return zone instanceof ZoneOffset ? offset.toString() : offset.toString().replace(":", "");
+    public static String abbreviation(long utcMicros, Zone zone) {
+        return zone.abbreviationAt(DateTimes.unixSeconds(utcMicros));
     }
 
     /// A clock that has a name.
@@ -178,7 +150,7 @@ public final class Zones {
         for (String line : ResourceLines.of(ABBREVIATIONS_FILE)) {
             String[] fields = line.split("\t");
             NamedZone zone = Check.present(ABBREVIATIONS.get(fields[0]), "read from there");
-            Clock clock = clock(fields[0], zone.id(), utcMicros);
+            Clock clock = clock(fields[0], zone.rules(), utcMicros);
             int offsetSeconds = (int) zone.offsetSeconds(utcMicros);
             boolean isSummer = fields.length > 2 || !zone.isStandard() && clock.isSummer();
             clocks.add(new Clock(fields[0], fields[0], offsetSeconds, isSummer));
@@ -186,25 +158,25 @@ public final class Zones {
         return clocks;
     }
 
-    private static Clock clock(String name, ZoneId zone, long utcMicros) {
-        long seconds =
-                Math.floorDiv(utcMicros, DateTimes.MICROS_PER_SECOND) + DateTimes.EPOCH_SECONDS;
+    private static Clock clock(String name, Zone zone, long utcMicros) {
+        long seconds = DateTimes.unixSeconds(utcMicros);
+        int offset = zone.offsetAt(seconds);
         return new Clock(
                 name,
-                abbreviation(utcMicros, zone),
-                (int) DateTimes.offsetSeconds(utcMicros, zone),
-                zone.getRules().isDaylightSavings(Instant.ofEpochSecond(seconds)));
+                zone.abbreviationAt(seconds),
+                offset,
+                offset != zone.standardOffsetAt(seconds));
     }
 
-    private static NavigableMap<String, ZoneId> names() {
-        NavigableMap<String, ZoneId> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private static NavigableMap<String, Zone> names() {
+        NavigableMap<String, Zone> names = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String id : ZoneId.getAvailableZoneIds()) {
             // The JDK has some of its own.
             if (!id.startsWith("SystemV/")) {
-                names.put(id, ZoneId.of(id));
+                names.put(id, Zone.of(ZoneId.of(id)));
             }
         }
-        OLD_NAMES.forEach((name, id) -> names.put(name, ZoneId.of(id)));
+        OLD_NAMES.forEach((name, id) -> names.put(name, Zone.of(ZoneId.of(id))));
         return Collections.unmodifiableNavigableMap(names);
     }
 
@@ -218,7 +190,7 @@ public final class Zones {
                             : ZoneOffset.ofTotalSeconds(Integer.parseInt(fields[1]));
             // The other zones have no names for their clocks any more.
             boolean isStandard = fields[0].equals("MSK");
-            abbreviations.put(fields[0], new NamedZone(zone, true, isStandard));
+            abbreviations.put(fields[0], new NamedZone(Zone.of(zone), true, isStandard));
         }
         return Collections.unmodifiableMap(abbreviations);
     }

@@ -36,9 +36,6 @@ public final class Numeric implements Comparable<Numeric>, ValueSize.Sized {
 
     static final int SIGNIFICANT_DIGITS_MIN = 16;
 
-    /// Scales given to round() and trunc() are cut to this.
-    static final int RESULT_SCALE_MAX = 2_000;
-
     private final @Nullable BigDecimal finite;
     private final double special;
 
@@ -197,7 +194,8 @@ public final class Numeric implements Comparable<Numeric>, ValueSize.Sized {
         if (finite == null) {
             return this;
         }
-        int cut = Math.clamp(scale, -RESULT_SCALE_MAX, RESULT_SCALE_MAX);
+        // One place beyond the digits of the type rounds everything to zero.
+        int cut = Math.clamp(scale, -INTEGER_DIGITS_MAX - 1, SCALE_MAX);
         return of(finite.setScale(cut, mode));
     }
 

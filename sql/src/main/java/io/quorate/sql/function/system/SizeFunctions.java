@@ -1,0 +1,47 @@
+package io.quorate.sql.function.system;
+
+import static io.quorate.sql.function.registry.Args.longAt;
+import static io.quorate.sql.function.registry.Args.numericAt;
+
+import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.type.numeric.Numeric;
+import java.math.BigInteger;
+import java.util.List;
+
+/// `pg_size_pretty`.
+final class SizeFunctions {
+    private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB", "PB");
+    private static final int BITS_PER_UNIT = 10;
+
+    /// A size is shown in the first unit of which it has fewer than this.
+    private static final int AMOUNT_END = 10 * 1024;
+
+    private SizeFunctions() {}
+
+    static void register(Registry registry) {
+        registry.function("pg_size_pretty", (c, a) -> pretty(Numeric.of(longAt(a, 0))));
+        registry.function("pg_size_pretty_numeric", (c, a) -> pretty(numericAt(a, 0)));
+    }
+
+    private static String pretty(Numeric bytes) {
+        if (!bytes.isFinite()) {
+            return bytes + " " + UNITS.getLast();
+        }
+        if (bytes.abs().compareTo(Numeric.of(AMOUNT_END)) < 0) {
+            return bytes + " bytes";
+        }
+        // Counted in halves of the unit, for the rounding.
+        BigInteger halves = bytes.abs().toBigDecimal().toBigInteger().shiftRight(BITS_PER_UNIT - 1);
+        int unit = 0;
+        while (unit < UNITS.size() - 1
+                && rounded(halves).compareTo(BigInteger.valueOf(AMOUNT_END)) >= 0) {
+            halves = halves.shiftRight(BITS_PER_UNIT);
+            unit++;
+        }
+        return (bytes.signum() < 0 ? "-" : "") + rounded(halves) + " " + UNITS.get(unit);
+    }
+
+    private static BigInteger rounded(BigInteger halves) {
+        return halves.add(BigInteger.ONE).shiftRight(1);
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorate.sql.type.datetime;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.Locale;
+
+/// A zone whose rules the JDK has.
+record RegionZone(ZoneId id) implements Zone {
+    private static final DateTimeFormatter SHORT_NAME =
+            DateTimeFormatter.ofPattern("zzz", Locale.ENGLISH);
+
+    @Override
+    public int offsetAt(long utcSeconds) {
+        return id.getRules().getOffset(Instant.ofEpochSecond(utcSeconds)).getTotalSeconds();
+    }
+
+    @Override
+    public int offsetOfLocal(long localSeconds) {
+        LocalDateTime local = LocalDateTime.ofEpochSecond(localSeconds, 0, ZoneOffset.UTC);
+        ZoneRules rules = id.getRules();
+        ZoneOffsetTransition change = rules.getTransition(local);
+        if (change == null) {
+            return rules.getOffset(local).getTotalSeconds();
+        }
+        return (change.isGap() ? change.getOffsetBefore() : change.getOffsetAfter())
+                .getTotalSeconds();
+    }
+
+    @Override
+    public int standardOffsetAt(long utcSeconds) {
+        return id.getRules().getStandardOffset(Instant.ofEpochSecond(utcSeconds)).getTotalSeconds();
+    }
+
+    @Override
+    public String abbreviationAt(long utcSeconds) {
+        String name = SHORT_NAME.format(Instant.ofEpochSecond(utcSeconds).atZone(id));
+        if (name.chars().allMatch(Character::isLetter) && !name.equals("Z")) {
+            return name;
+        }
+        StringBuilder offset = new StringBuilder();
+        DateTimeText.appendOffset(offset, offsetAt(utcSeconds));
+        return id instanceof ZoneOffset ? offset.toString() : offset.toString().replace(":", "");
+    }
+
+    @Override
+    public boolean isFixed() {
+        return id.getRules().isFixedOffset();
+    }
+}
