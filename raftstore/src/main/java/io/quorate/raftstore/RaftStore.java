@@ -3,6 +3,7 @@ package io.quorate.raftstore;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -23,6 +24,7 @@ import io.quorate.raftstore.driver.RaftLoop;
 import io.quorate.raftstore.driver.Replica;
 import io.quorate.raftstore.driver.StoreMetrics;
 import io.quorate.raftstore.driver.WriteTask;
+import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.liveness.LivenessLoop;
 import io.quorate.raftstore.liveness.Probe;
 import io.quorate.raftstore.log.GroupLog;
@@ -32,6 +34,7 @@ import io.quorate.raftstore.log.RaftLog;
 import io.quorate.raftstore.member.UnknownGroups;
 import io.quorate.raftstore.placement.LocalGroup;
 import io.quorate.raftstore.placement.PlacementLoop;
+import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.ConfState;
 import io.quorate.raftstore.raft.Message;
 import io.quorate.raftstore.snapshot.SnapshotFiles;
@@ -58,6 +61,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftStore implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(RaftStore.class);
     private static final int LIFE_CHANCE_BITS = 20;
+    private static final long PROGRESS_TIMEOUT_NANOS = 1_000_000_000L;
 
     private final Env env;
     private final RaftStoreConfig config;
@@ -78,6 +82,7 @@ public final class RaftStore implements Closeable {
     private final Tasks.Task livenessTask;
     private final Replica.Surroundings around;
     private volatile @Nullable PlacementLoop placement;
+    private volatile Supplier<NodeHealth.State> serving = () -> NodeHealth.State.LIVE;
 
     /// Opens the store in the node's data directory and starts its threads. Throws a
     /// [QuorateException] if the log is of a newer format, or another node's.
@@ -183,6 +188,11 @@ public final class RaftStore implements Closeable {
     /// Whether a group that is not open has or had entries in the log.
     public boolean hasTraceOf(GroupId group) {
         return log.hasTraceOf(group);
+    }
+
+    /// How many replicas have turned out to lack what they had acknowledged, as on an older copy of the disk.
+    public long forgetfulReplicas() {
+        return around.metrics().forgetfulReplicas().sum();
     }
 
     /// Whether the log is known to have lost something that was synced, and with it maybe every trace of a group.
@@ -376,6 +386,17 @@ public final class RaftStore implements Closeable {
         return placing == null ? List.of() : placing.nodes();
     }
 
+    /// As [#nodes], but asks each member whether it serves and has caught up. Waits a few seconds at most.
+    public List<NodeHealth> health() {
+        PlacementLoop placing = placement;
+        return placing == null ? List.of() : placing.health();
+    }
+
+    /// Has [#health] show whether the node is starting, stopping, or else serves its clients. Before [#place].
+    public void reportServing(Supplier<NodeHealth.State> state) {
+        serving = state;
+    }
+
     /// Before a stop: hands over all groups that another node can lead, and tells the others to hand none back. Waits
     /// until that is done or the time is over. Does nothing before [#place].
     public void resign(long timeoutNanos) {
@@ -410,6 +431,31 @@ public final class RaftStore implements Closeable {
         @Override
         public boolean isDiskFull() {
             return log.isFull();
+        }
+
+        @Override
+        public List<ReplicaProgress> progress() {
+            List<ReplicaProgress> all = new ArrayList<>();
+            for (RaftLoop loop : loops) {
+                Promise<List<ReplicaProgress>> promise = new Promise<>();
+                loop.post(new LoopEvent.ProgressAsked(promise));
+                List<ReplicaProgress> some = promise.await(env, PROGRESS_TIMEOUT_NANOS);
+                all.addAll(
+                        some != null
+                                ? some
+                                : List.of(new ReplicaProgress(true, false, List.of(), List.of())));
+            }
+            return all;
+        }
+
+        @Override
+        public long forgetfulReplicas() {
+            return RaftStore.this.forgetfulReplicas();
+        }
+
+        @Override
+        public NodeHealth.State serving() {
+            return serving.get();
         }
     }
 

@@ -272,7 +272,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         merged,
                         management.directoryHost(),
                         this::discardUnopened);
-        repeat("region-birth", REPORT_NANOS, () -> birth.drawIfUnknown(management.allocateIds()));
+        repeat(
+                "region-birth",
+                REPORT_NANOS,
+                () -> birth.drawIfUnknown(management.allocateIds(), groups.forgetfulReplicas()));
         repeat("region-stale", StaleReplicas.ROUND_NANOS, stale::round);
         repeat("region-unmerge", config.roundNanos(), merges::recover);
         mergeStarter =

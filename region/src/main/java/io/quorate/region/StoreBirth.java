@@ -20,6 +20,9 @@ final class StoreBirth {
     /// Null until it is drawn.
     private volatile @Nullable RegionId newestBefore;
 
+    /// Owned by the thread that calls [#drawIfUnknown].
+    private long lossesSeen;
+
     StoreBirth(StorageEngine engine) {
         this.engine = engine;
         newestBefore = RegionRecords.storeBirth(engine);
@@ -39,7 +42,14 @@ final class StoreBirth {
         newestBefore = newest;
     }
 
-    void drawIfUnknown(IntToLongFunction allocateIds) {
+    /// A store that turns out to have lost something may have lost whole regions, so it counts as new again.
+    ///
+    /// @param losses how many replicas have turned out to lack what they acknowledged
+    void drawIfUnknown(IntToLongFunction allocateIds, long losses) {
+        if (losses > lossesSeen) {
+            lossesSeen = losses;
+            set(null);
+        }
         if (newestBefore == null) {
             try {
                 set(new RegionId(allocateIds.applyAsLong(1)));

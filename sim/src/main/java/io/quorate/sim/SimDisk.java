@@ -4,12 +4,15 @@ import io.quorate.common.env.Disk;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +70,34 @@ public final class SimDisk implements Disk {
     public void wipe() {
         root = new SimFolder();
         endProcess();
+    }
+
+    /// Copies all files as they are now. The result replaces the disk's content with that copy, durably.
+    public Runnable snapshot() {
+        Map<String, ByteBuffer> copy = new TreeMap<>();
+        try {
+            for (String path : files()) {
+                ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file(path).size()));
+                file(path).read(content, 0);
+                copy.put(path, content.flip());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return () -> {
+            wipe();
+            copy.forEach(this::restore);
+        };
+    }
+
+    private void restore(String path, ByteBuffer content) {
+        try (DiskFile file = open(path)) {
+            file.write(content.duplicate(), 0);
+            file.sync();
+            syncDirectory(directoryOf(path));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// From now on a sync fails with that probability.

@@ -12,6 +12,7 @@ import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
+import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
@@ -90,6 +91,14 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
                 .forEach((id, node) ->
                         all.put(id, new NodeStatus(node, Liveness.UNREACHABLE, 0, 0, 0, false)));
         store.nodes().forEach(status -> all.put(status.node().id(), status));
+        return List.copyOf(all.values());
+    }
+
+    @Override
+    public List<NodeHealth> health() {
+        TreeMap<NodeId, NodeHealth> all = new TreeMap<>();
+        status().forEach(status -> all.put(status.node().id(), NodeHealth.of(status)));
+        store.health().forEach(health -> all.put(health.status().node().id(), health));
         return List.copyOf(all.values());
     }
 

@@ -9,9 +9,11 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.liveness.Probe;
+import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.Message;
 import io.quorate.raftstore.wire.RaftBatch;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What is posted to a [RaftLoop].
@@ -80,6 +82,8 @@ public sealed interface LoopEvent {
     record SupportChanged() implements LoopEvent {}
 
     record Probed(Probe probe) implements LoopEvent {}
+
+    record ProgressAsked(Promise<List<ReplicaProgress>> promise) implements LoopEvent {}
 
     record Stop() implements LoopEvent {}
 }

@@ -223,6 +223,9 @@ public final class RaftLoop {
                 }
             }
             case LoopEvent.Probed(Probe probe) -> probe.pass();
+            case LoopEvent.ProgressAsked asked ->
+                    asked.promise()
+                            .complete(replicas.values().stream().map(Replica::progress).toList());
             case LoopEvent.Stop _ -> stopping = true;
         }
     }
@@ -316,6 +319,7 @@ public final class RaftLoop {
                             asked.promise().complete(new ProposeResult.NotLeader(null));
                     case LoopEvent.SnapshotTaken taken ->
                             taken.replica().snapshotTaken(taken.source());
+                    case LoopEvent.ProgressAsked asked -> asked.promise().complete(List.of());
                     case LoopEvent.TransferAsked _,
                             LoopEvent.EvictionAsked _,
                             LoopEvent.Received _,

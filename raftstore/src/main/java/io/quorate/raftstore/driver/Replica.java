@@ -21,6 +21,7 @@ import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.GroupLog;
 import io.quorate.raftstore.member.MemberChanges;
 import io.quorate.raftstore.member.ReplicaMembers;
+import io.quorate.raftstore.placement.ReplicaProgress;
 import io.quorate.raftstore.raft.Entry;
 import io.quorate.raftstore.raft.EntryKind;
 import io.quorate.raftstore.raft.HardState;
@@ -60,8 +61,8 @@ public final class Replica implements Comparable<Replica> {
     private final StateMachine stateMachine;
 
     /// Whether this node is known never to have had a replica of the group. While it waits for its first snapshot it is then
-    /// like any member that lags.
-    private final boolean isFresh;
+    /// like any member that lags. A leader can prove it wrong: an older copy of a disk has no trace of later groups.
+    private volatile boolean isFresh;
 
     private final RaftLoop loop;
     private final Applier applier;
@@ -230,6 +231,22 @@ public final class Replica implements Comparable<Replica> {
         return appliedIndex < Math.min(foundIndex, handle.status().lastIndex());
     }
 
+    /// A newcomer without a leader is not behind: nobody may want it any more.
+    ReplicaProgress progress() {
+        boolean isBehind =
+                membership.isNewcomer()
+                        ? leader() != null
+                        : leader() == null
+                                || snapshots.isInstalling()
+                                || raft.commitIndex() - appliedIndex > ReplicaProgress.LAG_MAX;
+        return new ReplicaProgress(
+                isBehind,
+                leadingTerm != 0,
+                membership.members().voters(),
+                membership.votersWithin(
+                        ReplicaProgress.LAG_MAX, peer -> around.liveness().received(peer) != 0));
+    }
+
     /// The log up to here is not needed by any member that is waited for.
     long unneededIndex() {
         return compaction.unneededIndex();
@@ -334,13 +351,17 @@ public final class Replica implements Comparable<Replica> {
     /// The log ends before what this replica acknowledged. It goes, with all that it has, which the
     /// leader has too; as it finds nothing left, the node then joins the group as somebody new.
     private void forgot(long acknowledged) {
+        reportLoss(acknowledged);
+        leave(acknowledged);
+    }
+
+    private void reportLoss(long acknowledged) {
         logger.error(
                 "replica joins anew, the disk lost what was synced group={} acknowledged={} has={}",
                 id,
                 acknowledged,
                 raft.lastIndex());
         around.metrics().forgetfulReplicas().increment();
-        leave(acknowledged);
     }
 
     /// Whoever waits for its first snapshot may have been here before, and have promised what it does not
@@ -361,6 +382,11 @@ public final class Replica implements Comparable<Replica> {
                 raft.step(message);
             }
         } else if (message instanceof Message.Heartbeat heartbeat) {
+            // A heartbeat commits no more than its receiver has acknowledged.
+            if (isFresh && heartbeat.commit() > raft.lastIndex()) {
+                isFresh = false;
+                reportLoss(heartbeat.commit());
+            }
             raft.step(
                     new Message.Heartbeat(
                             heartbeat.from(),

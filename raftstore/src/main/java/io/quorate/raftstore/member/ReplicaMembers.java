@@ -12,6 +12,9 @@ import io.quorate.raftstore.raft.ProposeOutcome;
 import io.quorate.raftstore.raft.Raft;
 import io.quorate.raftstore.snapshot.ConfStates;
 import io.quorate.raftstore.wire.Newcomer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,6 +114,23 @@ public final class ReplicaMembers {
     /// Leadership is lost: the next leader hears for itself.
     public void follow() {
         newcomers.forget();
+    }
+
+    /// On a leader: the voters that answer and lag behind the commit index by at most so many entries.
+    ///
+    /// @param isUp whether a peer's store is; an idle group does not notice that by itself
+    public List<NodeId> votersWithin(long entries, LongPredicate isUp) {
+        List<NodeId> voters = new ArrayList<>();
+        for (PeerStatus peer : raft.peers()) {
+            boolean answers = peer.active() && isUp.test(peer.peer());
+            boolean hasLog =
+                    peer.match() >= Math.max(1, raft.commitIndex() - entries)
+                            && !peer.awaitsSnapshot();
+            if (!peer.learner() && (peer.peer() == raft.id() || (answers && hasLog))) {
+                voters.add(nodeOf(peer.peer()));
+            }
+        }
+        return voters;
     }
 
     /// Only a learner that is almost up to date becomes a voter: one that is not would leave a group in

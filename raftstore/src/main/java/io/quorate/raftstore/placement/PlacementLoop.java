@@ -15,6 +15,7 @@ import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.NodeHealth;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ public final class PlacementLoop {
     private final PlacementConfig config;
     private final Store store;
     private final NodeWatch watch;
+    private final HealthWatch health;
     private final LoadMeter meter = new LoadMeter();
     private final GroupCensus census = new GroupCensus();
     private final GroupFeed.Reader changedGroups;
@@ -76,6 +78,15 @@ public final class PlacementLoop {
         GroupFeed requests();
 
         boolean isDiskFull();
+
+        /// Of every replica. Waits for the loops; a loop that does not answer counts as one replica that is behind.
+        List<ReplicaProgress> progress();
+
+        /// As [io.quorate.raftstore.RaftStore#forgetfulReplicas].
+        long forgetfulReplicas();
+
+        /// As [io.quorate.raftstore.RaftStore#reportServing].
+        NodeHealth.State serving();
     }
 
     /// Starts the loop. The parameters are those of [io.quorate.raftstore.RaftStore#place].
@@ -92,6 +103,7 @@ public final class PlacementLoop {
         changedGroups = store.changes().reader();
         requestedGroups = store.requests().reader();
         watch = new NodeWatch(env, directory, config, () -> isStopping ? stats.stopping() : stats);
+        health = new HealthWatch(env, store, directory, config, this::nodes);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
@@ -107,6 +119,7 @@ public final class PlacementLoop {
         tasks =
                 List.of(
                         repeat("placement", this::look),
+                        repeat("health", health::round),
                         repeat("scheduler", () -> coordinate(coordinator, directory.map())));
     }
 
@@ -127,6 +140,11 @@ public final class PlacementLoop {
                                 node.stats().load(),
                                 node.stats().votesInOracle()))
                 .toList();
+    }
+
+    /// As [io.quorate.raftstore.RaftStore#health].
+    public List<NodeHealth> health() {
+        return health.health();
     }
 
     /// As [io.quorate.raftstore.RaftStore#resign].

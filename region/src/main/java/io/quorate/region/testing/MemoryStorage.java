@@ -22,6 +22,18 @@ public final class MemoryStorage {
         }
     }
 
+    /// What is durable now, as a copy of the disk would hold it.
+    public MemoryStorage copy() {
+        MemoryStorage copy = new MemoryStorage();
+        lock.lock();
+        try {
+            copy.durable.putAll(durable);
+        } finally {
+            lock.unlock();
+        }
+        return copy;
+    }
+
     /// The contents to start from, and the number to flush by.
     long open(Map<Family, PersistentMap> target) {
         lock.lock();

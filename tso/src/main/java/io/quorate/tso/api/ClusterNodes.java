@@ -3,6 +3,7 @@ package io.quorate.tso.api;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.NodeHealth;
 import java.util.List;
 
 /// The membership of the cluster, as an operator sees and changes it. Calls that ask the oracle block, and throw
@@ -16,6 +17,11 @@ public interface ClusterNodes {
 
     /// Every node of [#map], with what this node knows of it. A node that is no member is not live.
     List<NodeStatus> status();
+
+    /// As [#status], but asks the members that are up whether they serve and have caught up. Needs no majority.
+    default List<NodeHealth> health() {
+        return status().stream().map(NodeHealth::of).toList();
+    }
 
     /// Begins to move everything off a node, which is removed once it holds nothing.
     ///

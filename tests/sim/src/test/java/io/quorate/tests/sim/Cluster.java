@@ -267,6 +267,21 @@ public final class Cluster {
         machine.restart();
     }
 
+    /// Copies the disk of a node, as a snapshot of its machine does. The result starts the node from that copy.
+    Runnable copyDisk(NodeId node) {
+        SimMachine machine = world.machine(node);
+        Runnable restoreFiles = machine.disk().snapshot();
+        MemoryStorage storage =
+                Check.present(storages.get(node), "every node has a storage").copy();
+        return () -> {
+            machine.losePower();
+            restoreFiles.run();
+            nodes.remove(node);
+            storages.put(node, storage.copy());
+            machine.restart();
+        };
+    }
+
     /// Every node votes in every group, as far as they know.
     boolean isWhole() {
         return isOpen()

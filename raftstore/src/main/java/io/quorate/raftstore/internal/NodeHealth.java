@@ -1,0 +1,42 @@
+package io.quorate.raftstore.internal;
+
+import io.quorate.raftstore.api.NodeStatus;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// A member as an operator needs to see it. Placement goes by heartbeats alone, which a node answers before it serves.
+///
+/// @param underReplicated the groups that it leads with too few voters that are up to date; null if it did not say
+public record NodeHealth(NodeStatus status, State state, @Nullable Integer underReplicated) {
+    /// The order is that of the bytes in messages.
+    public enum State {
+        /// Serves clients, and has caught up since it last started, lost data or was cut off.
+        LIVE,
+        /// Does not serve clients yet.
+        STARTING,
+        /// Serves clients, but some groups cannot count on its replicas yet.
+        RECOVERING,
+        STOPPING,
+        UNREACHABLE,
+        DEAD;
+
+        public boolean isAnswering() {
+            return this != UNREACHABLE && this != DEAD;
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// What heartbeats alone say of a node.
+    public static NodeHealth of(NodeStatus status) {
+        State state =
+                switch (status.liveness()) {
+                    case LIVE -> State.LIVE;
+                    case UNREACHABLE -> State.UNREACHABLE;
+                    case DEAD -> State.DEAD;
+                };
+        return new NodeHealth(status, state, null);
+    }
+}

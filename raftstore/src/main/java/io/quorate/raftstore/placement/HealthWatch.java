@@ -1,0 +1,257 @@
+package io.quorate.raftstore.placement;
+
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.codec.CorruptBytes;
+import io.quorate.common.codec.VersionedFields;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Tasks;
+import io.quorate.raftstore.api.NodeDirectory;
+import io.quorate.raftstore.api.NodeRecord;
+import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.internal.NodeHealth;
+import io.quorate.raftstore.internal.NodeHealth.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out whether this node has caught up, and asks the others for their [NodeHealth].
+///
+/// Only a leader knows how far a follower lags, so a recovering node asks all others whether it lags in a group that they
+/// lead. Once none says so it counts as caught up, until it loses data or is cut off: the brief lags of splits and
+/// elections do not make its state flap.
+final class HealthWatch {
+    private static final Logger log = LoggerFactory.getLogger(HealthWatch.class);
+
+    /// A node answers the service if its release supports this cluster version, active or not: the state of a restarted
+    /// node matters most during a rolling upgrade.
+    private static final int FIRST_CLUSTER_VERSION = 3;
+
+    private static final Network.Service<Question, Answer> SERVICE =
+            new Network.Service<>(
+                    "store-health",
+                    new VersionedFields<>("a health question", 1, Question::write, Question::read),
+                    new VersionedFields<>("a health answer", 1, Answer::write, Answer::read));
+
+    private static final long LAG_TIMEOUT_NANOS = 1_000_000_000L;
+
+    /// Leaves time for the node to ask the leaders.
+    private static final long STATE_TIMEOUT_NANOS = 2 * LAG_TIMEOUT_NANOS;
+
+    /// Counting visits every group, so the gauge is refreshed less often than the rest.
+    private static final int ROUNDS_PER_COUNT = 10;
+
+    /// A replica that lost data is destroyed, and for a few seconds neither side sees that it is missing.
+    private static final int ROUNDS_AFTER_LOSS = 5;
+
+    private final Env env;
+    private final PlacementLoop.Store store;
+    private final NodeDirectory directory;
+    private final PlacementConfig config;
+    private final Supplier<List<NodeStatus>> nodes;
+
+    /// Counts starts, losses and partitions. The node has caught up while `recovered` equals it.
+    private final AtomicLong setbacks = new AtomicLong(1);
+
+    private final AtomicLong recovered = new AtomicLong();
+    private volatile int underReplicated;
+    private volatile int roundsToWait;
+
+    // Owned by the thread that calls round().
+    private long rounds;
+    private long lossesSeen;
+    private boolean isRebuilding;
+    private boolean wasCutOff;
+
+    /// @param wantsState false from a recovering node, whose question must not cause further ones
+    private record Question(boolean wantsState) {
+        void write(ByteWriter out) {
+            out.putBoolean(wantsState);
+        }
+
+        static Question read(ByteReader in) {
+            return new Question(in.getBoolean());
+        }
+    }
+
+    /// @param callerLags whether a group that the answering node leads cannot count on the caller
+    private record Answer(State state, int underReplicated, boolean callerLags) {
+        void write(ByteWriter out) {
+            out.putByte(state.ordinal());
+            out.putVarInt(underReplicated);
+            out.putBoolean(callerLags);
+        }
+
+        static Answer read(ByteReader in) {
+            int state = in.getByte();
+            if (state >= State.values().length) {
+                throw new CorruptBytes("unknown node health " + state);
+            }
+            return new Answer(State.values()[state], in.getVarInt(), in.getBoolean());
+        }
+    }
+
+    /// @param nodes the members as heartbeats show them
+    HealthWatch(
+            Env env,
+            PlacementLoop.Store store,
+            NodeDirectory directory,
+            PlacementConfig config,
+            Supplier<List<NodeStatus>> nodes) {
+        this.env = env;
+        this.store = store;
+        this.directory = directory;
+        this.config = config;
+        this.nodes = nodes;
+        env.metrics().gauge("quorate_raftstore_under_replicated_groups", () -> underReplicated);
+        env.network().serve(SERVICE, this::answer);
+    }
+
+    /// Asks every member whose heartbeats arrive, so that one that has just exited shows at once.
+    List<NodeHealth> health() {
+        List<NodeStatus> members = nodes.get();
+        Map<NodeId, Answer> answers = ask(members, new Question(true), STATE_TIMEOUT_NANOS);
+        List<NodeHealth> health = new ArrayList<>();
+        for (NodeStatus member : members) {
+            Answer answer = answers.get(member.node().id());
+            if (answer != null) {
+                health.add(new NodeHealth(member, answer.state(), answer.underReplicated()));
+            } else {
+                health.add(
+                        isAsked(member)
+                                ? new NodeHealth(member, State.UNREACHABLE, null)
+                                : NodeHealth.of(member));
+            }
+        }
+        return health;
+    }
+
+    void round() {
+        noteLosses();
+        boolean isCutOff = !seesMajority(nodes.get());
+        if (wasCutOff && !isCutOff) {
+            setbacks.incrementAndGet();
+        }
+        wasCutOff = isCutOff;
+        if (hasCaughtUp() && isRebuilding) {
+            isRebuilding = false;
+            log.warn("all replicas are rebuilt, the node has caught up");
+        }
+        if (++rounds % ROUNDS_PER_COUNT == 0) {
+            countUnderReplicated(store.progress());
+        }
+    }
+
+    private void noteLosses() {
+        long losses = store.forgetfulReplicas();
+        if (losses == lossesSeen) {
+            roundsToWait = Math.max(0, roundsToWait - 1);
+            return;
+        }
+        lossesSeen = losses;
+        roundsToWait = ROUNDS_AFTER_LOSS;
+        setbacks.incrementAndGet();
+        if (!isRebuilding) {
+            isRebuilding = true;
+            log.warn(
+                    "the data directory is an older copy or lost synced writes; replicas are rebuilt from the other nodes");
+        }
+    }
+
+    private Answer answer(NodeId caller, Question question) {
+        State state = store.serving();
+        if (state == State.LIVE && question.wantsState() && !hasCaughtUp()) {
+            state = State.RECOVERING;
+        }
+        List<ReplicaProgress> replicas = store.progress();
+        List<NodeId> active = directory.map().nodesIn(NodeRecord.State.ACTIVE);
+        boolean belongsEverywhere = active.size() <= config.replicas() && active.contains(caller);
+        boolean callerLags =
+                replicas.stream()
+                        .filter(replica ->
+                                replica.isLeading() && !replica.upToDate().contains(caller))
+                        .anyMatch(
+                                replica -> belongsEverywhere || replica.voters().contains(caller));
+        return new Answer(state, countUnderReplicated(replicas), callerLags);
+    }
+
+    private int countUnderReplicated(List<ReplicaProgress> replicas) {
+        int wanted =
+                Math.min(
+                        config.replicas(), directory.map().nodesIn(NodeRecord.State.ACTIVE).size());
+        int count = 0;
+        for (ReplicaProgress replica : replicas) {
+            if (replica.isLeading()
+                    && replica.upToDate().size() < Math.max(wanted, replica.voters().size())) {
+                count++;
+            }
+        }
+        underReplicated = count;
+        return count;
+    }
+
+    private boolean hasCaughtUp() {
+        long setback = setbacks.get();
+        if (recovered.get() < setback && roundsToWait == 0 && lagsNowhere()) {
+            recovered.accumulateAndGet(setback, Math::max);
+        }
+        return recovered.get() == setbacks.get();
+    }
+
+    private boolean lagsNowhere() {
+        List<NodeStatus> members = nodes.get();
+        List<ReplicaProgress> replicas = store.progress();
+        if (!seesMajority(members) || replicas.stream().anyMatch(ReplicaProgress::isBehind)) {
+            return false;
+        }
+        Map<NodeId, Answer> answers = ask(members, new Question(false), LAG_TIMEOUT_NANOS);
+        return answers.size() == members.stream().filter(HealthWatch::isAsked).count()
+                && answers.values().stream().noneMatch(Answer::callerLags);
+    }
+
+    private static boolean seesMajority(List<NodeStatus> members) {
+        return 2
+                        * members.stream()
+                                .filter(member -> member.liveness() == NodeStatus.Liveness.LIVE)
+                                .count()
+                > members.size();
+    }
+
+    private static boolean isAsked(NodeStatus member) {
+        return member.liveness() == NodeStatus.Liveness.LIVE
+                && member.node().versions().newest() >= FIRST_CLUSTER_VERSION;
+    }
+
+    /// Calls the members in parallel.
+    private Map<NodeId, Answer> ask(
+            List<NodeStatus> members, Question question, long timeoutNanos) {
+        Map<NodeId, Answer> answers = new ConcurrentSkipListMap<>();
+        List<Tasks.Task> calls = new ArrayList<>();
+        for (NodeStatus member : members) {
+            NodeId node = member.node().id();
+            Runnable call =
+                    () -> {
+                        if (node.equals(env.node())) {
+                            answers.put(node, answer(node, question));
+                        } else if (env.network().call(node, SERVICE, question, timeoutNanos)
+                                instanceof CallResult.Answered<Answer>(Answer answer)) {
+                            answers.put(node, answer);
+                        }
+                    };
+            if (isAsked(member)) {
+                calls.add(env.tasks().start(SERVICE.name(), call));
+            }
+        }
+        calls.forEach(Tasks.Task::join);
+        return answers;
+    }
+}
