@@ -285,8 +285,11 @@ final class RowWriter {
             }
         }
         if (entry.mustBeUnique()) {
-            // Others lock such an entry without the row.
+            // An insert of the same value must wait to learn whether the entry goes.
             transaction.delete(entry.key());
+            if (!transaction.isOptimistic()) {
+                transaction.changesKeyOf(entry.key());
+            }
         } else {
             transaction.writeWithRow(entry.key(), null, rowKey);
         }

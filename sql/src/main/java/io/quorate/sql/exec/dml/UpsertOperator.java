@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// INSERT … ON CONFLICT. Whether a row is there is decided under locks: the keys that a new row would
 /// have in the arbiter indexes are locked before they are believed, absent ones too, so that of two
 /// statements that mean the same row one waits for the other. Where the other has committed meanwhile,
-/// the lock is refused as that of a newer row, and the statement runs again on a snapshot that shows
-/// it.
+/// the statement runs again on a snapshot that shows its row.
 ///
 /// DO NOTHING locks only what its snapshot does not show: a row that is there is left alone.
 public final class UpsertOperator extends ChangeOperator {
@@ -168,9 +167,14 @@ public final class UpsertOperator extends ChangeOperator {
                 found(open, key, frame().run().writtenValue(key));
             }
         }
-        if (!conflict.updates()) {
+        List<ByteSlice> unlocked =
+                open.entrySet().stream()
+                        .filter(each -> !locksIfThere(each.getValue()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        if (!unlocked.isEmpty()) {
             KeyReader there = new KeyReader(transaction);
-            there.start(List.copyOf(open.keySet()));
+            there.start(unlocked);
             for (KeyValue each = there.next(); each != null; each = there.next()) {
                 found(open, each.key(), each.value());
             }
@@ -179,6 +183,12 @@ public final class UpsertOperator extends ChangeOperator {
         if (conflict.updates()) {
             learnRows(batch);
         }
+    }
+
+    /// The lock of its row protects a secondary entry. To hold the entry while waiting for the row would deadlock with a
+    /// writer that deletes the row.
+    private boolean locksIfThere(IndexDescriptor arbiter) {
+        return conflict.updates() && (arbiter.primary() || transaction.isOptimistic());
     }
 
     /// Notes the value of an arbiter key, and takes the key out of `open`.
