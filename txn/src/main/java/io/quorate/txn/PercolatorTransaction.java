@@ -196,6 +196,16 @@ final class PercolatorTransaction implements Transaction {
         newSnapshot();
     }
 
+    @Override
+    public void runRestartable(int attempt, Runnable statement) {
+        locks.runs().run(attempt, statement);
+    }
+
+    @Override
+    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
+        return locks.runs().keepsToLocked() && !locks.holds(key, mode);
+    }
+
     private void newSnapshot() {
         prefetched = null;
         if (age == null && !hasPrefetched) {
@@ -464,6 +474,8 @@ final class PercolatorTransaction implements Transaction {
                 fresh.isEmpty()
                         ? Map.of()
                         : locks.take(fresh, new HeldLock(mode, readTimestamp()), wait, null);
+        // A stale run goes on with the values of its snapshot.
+        fresh.stream().filter(key -> !taken.containsKey(key)).forEach(known::add);
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
         // there either.
         ValueBudget budget = ValueBudget.ofLocks();
@@ -676,6 +688,8 @@ final class PercolatorTransaction implements Transaction {
     @Override
     public void endStatement() {
         checkRunning();
+        // Keys that were computed from outdated rows are not worth a lock.
+        locks.runs().requireCurrent();
         if (!owed.isEmpty()) {
             lockOwed();
         }

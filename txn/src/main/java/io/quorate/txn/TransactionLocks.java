@@ -16,9 +16,10 @@ import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.LockLog;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.lock.Conflicts;
-import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockRequest;
+import io.quorate.txn.lock.LockRequest.OnNewer;
 import io.quorate.txn.lock.LockTable;
+import io.quorate.txn.lock.PessimisticLocker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -45,6 +46,7 @@ final class TransactionLocks {
     private final boolean rerunHelps;
     private final LockTable table = new LockTable();
     private final LockLog noted = new LockLog();
+    private final StatementRuns runs = new StatementRuns();
 
     private long timeoutMillis;
     private @Nullable Timestamp parentStart;
@@ -66,6 +68,10 @@ final class TransactionLocks {
         this.age = age;
         this.rerunHelps = options.isolation() == Isolation.READ_COMMITTED;
         this.timeoutMillis = options.lockTimeoutMillis();
+    }
+
+    StatementRuns runs() {
+        return runs;
     }
 
     long timeoutMillis() {
@@ -136,7 +142,8 @@ final class TransactionLocks {
         }
     }
 
-    /// Locks keys, given in order, that are not held in that mode yet.
+    /// Locks keys, given in order, that are not held in that mode yet. Gives no rows for keys among which one has a
+    /// newer version: the statement is stale then.
     ///
     /// @param duplicate the error for a key that exists; null where keys may exist
     SortedMap<ByteSlice, LockedRow> take(
@@ -146,10 +153,18 @@ final class TransactionLocks {
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         keys.forEach(buffer::countLock);
         SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
+        // Few rows are deleted under a second run, and an upsert needs the keys of those.
+        OnNewer onNewer =
+                !rerunHelps ? OnNewer.FAIL : runs.isRerun() ? OnNewer.LOCK_ALL : OnNewer.LOCK_ROWS;
         byLock(keys)
-                .forEach((weaker, some) ->
-                        rows.putAll(
-                                send(some, wanted, weaker.orElse(null), false, wait, duplicate)));
+                .forEach((weaker, some) -> {
+                    PessimisticLocker.Result result =
+                            send(some, wanted, weaker.orElse(null), onNewer, wait, duplicate);
+                    runs.locked(result);
+                    if (!result.metNewer()) {
+                        rows.putAll(result.rows());
+                    }
+                });
         return rows;
     }
 
@@ -157,7 +172,9 @@ final class TransactionLocks {
     @Nullable ByteSlice takeNewest(ByteSlice key, HeldLock least) {
         buffer.countLock(key);
         return Check.present(
-                        send(List.of(key), least, null, true, WaitPolicy.WAIT, null).get(key),
+                        send(List.of(key), least, null, OnNewer.READ, WaitPolicy.WAIT, null)
+                                .rows()
+                                .get(key),
                         "the asked key has a row")
                 .value();
     }
@@ -168,9 +185,15 @@ final class TransactionLocks {
         try {
             byLock(table.held())
                     .forEach((held, keys) ->
-                            send(keys, held.orElseThrow(), null, false, WaitPolicy.NOWAIT, null));
+                            send(
+                                    keys,
+                                    held.orElseThrow(),
+                                    null,
+                                    OnNewer.FAIL,
+                                    WaitPolicy.NOWAIT,
+                                    null));
         } catch (QuorateException error) {
-            if (error.code() == ErrorCode.NEWER_ROW
+            if (error.code() == ErrorCode.SERIALIZATION_FAILURE
                     || error.code() == ErrorCode.LOCK_NOT_AVAILABLE) {
                 throw Conflicts.lostLock();
             }
@@ -226,11 +249,11 @@ final class TransactionLocks {
         return groups;
     }
 
-    private SortedMap<ByteSlice, LockedRow> send(
+    private PessimisticLocker.Result send(
             List<ByteSlice> keys,
             HeldLock wanted,
             @Nullable HeldLock upgraded,
-            boolean newest,
+            OnNewer onNewer,
             WaitPolicy wait,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         TransactionAge running = age.get();
@@ -241,19 +264,11 @@ final class TransactionLocks {
                         wanted.since(),
                         wanted.mode(),
                         upgraded,
-                        newest,
-                        rerunHelps,
+                        onNewer,
                         wait,
                         timeoutMillis,
-                        () -> running.millis() + KeepAlive.FIRST_TTL_MILLIS,
+                        running::millis,
                         duplicate);
-        try {
-            return services.locker().lock(table, keys, request);
-        } finally {
-            ByteSlice primary = table.primary();
-            if (primary != null) {
-                services.keepAlive().watch(running.start(), primary, running::millis);
-            }
-        }
+        return services.locker().lock(table, keys, request);
     }
 }

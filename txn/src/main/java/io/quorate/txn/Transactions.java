@@ -69,7 +69,7 @@ public final class Transactions implements TransactionManager {
                         oracle,
                         calls,
                         resolver,
-                        new PessimisticLocker(calls, resolver, detector),
+                        new PessimisticLocker(calls, resolver, detector, keepAlive),
                         keepAlive,
                         new Committer(calls, resolver, detector, oracle, keepAlive),
                         new RunningTransactions(env),

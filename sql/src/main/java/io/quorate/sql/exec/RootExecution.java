@@ -40,6 +40,7 @@ final class RootExecution implements Execution {
     RootExecution(PlanNode plan, PlanNode.@Nullable IndexScan pointScan, Run run) {
         this.scan = pointScan;
         this.run = run;
+        run.noteRoot(plan);
         this.frame = Frame.ofStatement(run);
         this.root = frame.operator(plan);
         this.plain = MeasuredOperator.unwrap(root);

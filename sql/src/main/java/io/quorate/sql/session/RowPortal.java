@@ -11,6 +11,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.HeldRows;
 import io.quorate.sql.exec.spill.RowSource;
@@ -28,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// A statement that reads or changes rows. A query is pulled from as the client asks; a change is
 /// carried out whole, and its rows are handed out afterwards, so that until then it can be run again.
 final class RowPortal implements QueryPortal {
-    /// How often a statement runs again before its conflict is the user's.
+    /// In how many transactions a statement runs before its conflict is the user's. Runs within one
+    /// transaction have no limit: each keeps its locks and so gets further.
     private static final int TRIES = 64;
 
-    /// From this try on a statement that runs alone locks its rows before it changes them.
+    /// From this try on a statement that runs alone locks its row before it changes it. One that changes
+    /// several has a single try.
     private static final int OPTIMISTIC_TRIES = 2;
 
     private final SqlSession session;
@@ -258,7 +261,7 @@ final class RowPortal implements QueryPortal {
             Schema schema = unblockedSchema();
             CompiledPlan ready = planFor(schema);
             LockMode mode =
-                    attempt < OPTIMISTIC_TRIES
+                    attempt < (affected > 1 ? 1 : OPTIMISTIC_TRIES)
                                     && !ready.physical().access().locksRows()
                                     && !ready.contention().claimLockingRun()
                             ? LockMode.OPTIMISTIC
@@ -301,12 +304,10 @@ final class RowPortal implements QueryPortal {
         Schema schema = first;
         for (int attempt = 0; ; attempt++) {
             try {
-                carryOut(planFor(schema), context(transaction, schema, newWorkspace()));
+                carryOut(planFor(schema), context(transaction, schema, newWorkspace()), attempt);
                 return;
             } catch (QuorateException error) {
-                if (error.code() != ErrorCode.NEWER_ROW
-                        || transaction.isOptimistic()
-                        || attempt + 1 >= TRIES) {
+                if (error.code() != ErrorCode.NEWER_ROW || transaction.isOptimistic()) {
                     throw error;
                 }
             }
@@ -328,21 +329,25 @@ final class RowPortal implements QueryPortal {
     private void changeInTransaction() {
         Settings.Mark settings = session.settings().mark();
         int notifications = transactions.channels().mark();
+        DeferredChecks.Mark checks = transactions.deferred().mark();
         Admitted admitted = admitInTransaction();
         calls.beginStatement(admitted.schema());
         for (int attempt = 0; ; attempt++) {
             try {
                 carryOut(
-                        plan(), context(admitted.transaction(), admitted.schema(), newWorkspace()));
+                        plan(),
+                        context(admitted.transaction(), admitted.schema(), newWorkspace()),
+                        attempt);
                 return;
             } catch (QuorateException error) {
-                if (error.code() != ErrorCode.NEWER_ROW || attempt + 1 >= TRIES) {
+                if (error.code() != ErrorCode.NEWER_ROW) {
                     throw error;
                 }
                 admitted.transaction().restartStatement();
                 transactions.locks().restartStatement();
                 session.settings().rollbackTo(settings);
                 transactions.channels().rollbackTo(notifications);
+                transactions.deferred().rollbackTo(checks);
                 admitted = admitInTransaction();
                 calls.see(admitted.schema());
             }
@@ -355,18 +360,25 @@ final class RowPortal implements QueryPortal {
                         && error.code() == ErrorCode.SERIALIZATION_FAILURE);
     }
 
-    private void carryOut(CompiledPlan ready, ExecutionContext context) {
+    private void carryOut(CompiledPlan ready, ExecutionContext context, int attempt) {
         HeldRows rows = context.workspace().holdRows();
-        try (Execution execution = ready.start(context)) {
-            for (@Nullable Object[] row = execution.next(); row != null; row = execution.next()) {
-                rows.add(row);
-            }
-            affected = execution.affectedRows();
-        }
+        context.transaction()
+                .runRestartable(
+                        attempt,
+                        () -> {
+                            try (Execution execution = ready.start(context)) {
+                                for (@Nullable Object[] row = execution.next();
+                                        row != null;
+                                        row = execution.next()) {
+                                    rows.add(row);
+                                }
+                                affected = execution.affectedRows();
+                            }
+                            context.transaction().endStatement();
+                        });
         if (!ready.physical().changedTables().isEmpty()) {
             services.statistics().changed(ready.physical().changedTables().getFirst(), affected);
         }
-        context.transaction().endStatement();
         changed = rows.read();
     }
 

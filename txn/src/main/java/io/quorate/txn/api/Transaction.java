@@ -36,6 +36,21 @@ public interface Transaction {
     /// that shows the newer row.
     void restartStatement();
 
+    /// Runs a statement that the caller restarts on NEWER_ROW. A lock on a newer row does not throw inside: the statement
+    /// goes on at its snapshot and takes its other locks, so that the next run meets no conflict. NEWER_ROW comes at the
+    /// end, also in place of an error that outdated rows may have caused. Nothing of a run may be shown before it returns.
+    ///
+    /// @param attempt how often the statement has been restarted
+    default void runRestartable(int attempt, Runnable statement) {
+        statement.run();
+    }
+
+    /// Inside [#runRestartable], for a statement that is about all rows that pass a fixed condition: whether it may ignore
+    /// one that it has not locked. It may once an earlier run has locked all that passed then.
+    default boolean mayLeaveOut(ByteSlice key, RowLock mode) {
+        return false;
+    }
+
     /// Replaces [TransactionOptions#lockTimeoutMillis] for later waits, those of the commit included.
     /// An implementation that never waits ignores it.
     default void setLockTimeout(long millis) {}

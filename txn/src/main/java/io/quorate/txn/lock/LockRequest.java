@@ -13,12 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// How keys are to be locked.
 ///
 /// @param waiter the transaction that deadlock detection sees waiting
-/// @param forUpdate a key with a newer version is refused, unless `newest`
+/// @param forUpdate the snapshot at which the statement saw the keys
 /// @param upgraded the weaker lock that the transaction has on every key; null where it has none
-/// @param newest locks whatever version is there, and nothing where there is none; for a single key
-/// @param rerunHelps whether the statement may run again on a newer snapshot after that
 /// @param timeoutMillis for all waiting for others' locks together; 0 without end
-/// @param ttlMillis the life of a lock taken now, counted from the start timestamp
+/// @param ageMillis how old the transaction is
 /// @param duplicate the error for a key that exists; null where keys may exist
 public record LockRequest(
         Timestamp start,
@@ -26,9 +24,20 @@ public record LockRequest(
         Timestamp forUpdate,
         RowLock mode,
         @Nullable HeldLock upgraded,
-        boolean newest,
-        boolean rerunHelps,
+        OnNewer onNewer,
         WaitPolicy waitPolicy,
         long timeoutMillis,
-        LongSupplier ttlMillis,
-        @Nullable Function<ByteSlice, QuorateException> duplicate) {}
+        LongSupplier ageMillis,
+        @Nullable Function<ByteSlice, QuorateException> duplicate) {
+    /// What becomes of a key with a version after `forUpdate`.
+    public enum OnNewer {
+        /// The transaction fails.
+        FAIL,
+        /// It is locked for the statement's next run, unless its row is gone. PostgreSQL keeps such a lock too.
+        LOCK_ROWS,
+        /// It is locked for the next run even without a row, which holds up inserts of that key.
+        LOCK_ALL,
+        /// The statement takes the newest version, whichever it is. A key without a row is never locked.
+        READ
+    }
+}

@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Locks the rows that pass, for FOR UPDATE and its weaker forms. A row that is newer than the snapshot never passes: the
+/// Locks the rows that pass, for FOR UPDATE and its weaker forms. After a row that is newer than the snapshot, the
 /// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead.
 public final class LockRowsOperator implements Operator {
     private final Operator input;
     private final PlanNode.LockRows node;
     private final Frame frame;
     private Transaction.@Nullable View view;
+    private boolean isPlain;
 
     public LockRowsOperator(Operator input, PlanNode.LockRows node, Frame frame) {
         this.input = input;
@@ -37,6 +38,7 @@ public final class LockRowsOperator implements Operator {
         if (frame.run().view() != null && RowRecheck.supports(node.input())) {
             view = frame.run().view();
         }
+        isPlain = PlainScans.returnsAllOf(frame.run().root(), node);
         input.open();
     }
 
@@ -77,6 +79,9 @@ public final class LockRowsOperator implements Operator {
         for (LockTarget target : node.targets()) {
             ByteSlice key = (ByteSlice) row[target.keySlot()];
             if (key != null) {
+                if (isPlain && transaction.mayLeaveOut(key, target.mode())) {
+                    return false;
+                }
                 LockedRow locked =
                         transaction
                                 .lock(List.of(key), target.mode(), target.waitPolicy())

@@ -59,7 +59,7 @@ final class TargetRows implements AutoCloseable {
                         && frame.context().transaction().isOptimistic()
                         && !frame.run().putsWritesOff()
                 ? new TargetRows(keySlot, frame.run().workspace(), frame.run().hold(input))
-                : read(input, keySlot, mode, frame);
+                : read(input, keySlot, mode, PlainScans.isPlain(plan), frame);
     }
 
     /// The key of the only row that can be meant; null where that takes a look at the table.
@@ -97,6 +97,11 @@ final class TargetRows implements AutoCloseable {
     /// Reads and, unless the commit looks for conflicts, locks. Rows that are gone by the time they are
     /// locked are left out, and those that another change of the same statement was faster to write.
     static TargetRows read(Operator input, int keySlot, RowLock mode, Frame frame) {
+        return read(input, keySlot, mode, false, frame);
+    }
+
+    private static TargetRows read(
+            Operator input, int keySlot, RowLock mode, boolean isPlain, Frame frame) {
         HeldRows found = frame.run().hold(input);
         TargetRows targets = new TargetRows(keySlot, frame.run().workspace());
         Set<ByteSlice> seen = new HashSet<>();
@@ -104,6 +109,9 @@ final class TargetRows implements AutoCloseable {
         long batchBytes = 0;
         for (@Nullable Object[] row : found) {
             ByteSlice key = targets.keyOf(row);
+            if (isPlain && frame.context().transaction().mayLeaveOut(key, mode)) {
+                continue;
+            }
             if (!frame.run().isWritten(key) && seen.add(key)) {
                 // Never refused: the transaction keeps the same keys, and has a limit for them.
                 targets.seenKeys.take(HeapSize.of(key) + HeapSize.MAP_ENTRY);

@@ -22,6 +22,7 @@ public final class Run {
     private final @Nullable PendingWrites pending;
     private Transaction.@Nullable View view;
     private boolean hasSeveralScans;
+    private @Nullable PlanNode root;
 
     /// @param checks shared by the runs that make up one statement
     public Run(
@@ -94,6 +95,15 @@ public final class Run {
     /// Whether the statement reads tables in more than one place, all of which need the same snapshot.
     public boolean hasSeveralScans() {
         return hasSeveralScans;
+    }
+
+    public void noteRoot(PlanNode plan) {
+        root = plan;
+    }
+
+    /// Null unless the run is that of a whole plan.
+    public @Nullable PlanNode root() {
+        return root;
     }
 
     public void lockThrough(Transaction.View cursorView) {

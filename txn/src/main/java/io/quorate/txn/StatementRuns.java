@@ -1,0 +1,78 @@
+package io.quorate.txn;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.lock.PessimisticLocker;
+import java.util.Set;
+
+/// The runs of one READ COMMITTED statement that takes locks.
+///
+/// A run that meets a newer row is *stale*. It goes on at its snapshot, only to lock all that it needs, and is then taken
+/// back. The next run finds those rows unchanged, however many writers there are.
+final class StatementRuns {
+    /// Rows that are new to a run can make it stale too. After so many runs they are left out.
+    private static final int RUNS_WITH_NEW_ROWS = 2;
+
+    /// The classes of errors that outdated rows do not cause.
+    private static final Set<String> INDEPENDENT_OF_ROWS =
+            Set.of("08", "40", "55", "57", "58", "XX");
+
+    private boolean isRunning;
+    private int attempt;
+    private boolean isStale;
+    private boolean metDeleted;
+
+    /// Whether the run was stale, and has locked all rows that it was about.
+    private boolean isComplete;
+
+    private boolean keepsToLocked;
+
+    /// See [io.quorate.txn.api.Transaction#runRestartable].
+    void run(int number, Runnable statement) {
+        // A deleted row may have moved to another key, which the next run must not leave out.
+        keepsToLocked = number >= RUNS_WITH_NEW_ROWS && isComplete && !metDeleted;
+        attempt = number;
+        isRunning = true;
+        isComplete = false;
+        metDeleted = false;
+        try {
+            statement.run();
+            requireCurrent();
+        } catch (QuorateException error) {
+            if (isStale && !INDEPENDENT_OF_ROWS.contains(error.code().sqlState().substring(0, 2))) {
+                throw Conflicts.newerRow(true);
+            }
+            throw error;
+        } finally {
+            isRunning = false;
+            isStale = false;
+            keepsToLocked = false;
+            attempt = 0;
+        }
+    }
+
+    boolean isRerun() {
+        return attempt > 0;
+    }
+
+    boolean keepsToLocked() {
+        return keepsToLocked;
+    }
+
+    /// Throws NEWER_ROW at once outside of [#run].
+    void locked(PessimisticLocker.Result result) {
+        if (result.metNewer() && !isRunning) {
+            throw Conflicts.newerRow(true);
+        }
+        isStale |= result.metNewer();
+        metDeleted |= result.metDeleted();
+    }
+
+    /// Once the statement has asked for all its rows: throws NEWER_ROW if it is stale.
+    void requireCurrent() {
+        if (isStale) {
+            isComplete = true;
+            throw Conflicts.newerRow(true);
+        }
+    }
+}

@@ -1,0 +1,347 @@
+package io.quorate.txn.lock;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.KeyError;
+import io.quorate.region.api.LockInfo;
+import io.quorate.region.api.LockKind;
+import io.quorate.region.api.RegionClient.SendResult;
+import io.quorate.region.api.RegionReply;
+import io.quorate.region.api.RegionReply.Answer;
+import io.quorate.region.api.RegionRequest;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.call.Backoff;
+import io.quorate.txn.call.Fanout;
+import io.quorate.txn.call.RegionCalls;
+import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.lock.LockRequest.OnNewer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the locks of one [LockRequest], region by region.
+///
+/// The primary's region is first and alone: its lock stands for the transaction, and other locks without it would be
+/// taken for those of a dead one. Then all regions are asked at once, without waiting. Those where another transaction
+/// holds a key are waited for one after the other, in slices, since a transaction waits for one other at a time.
+///
+/// Two rules keep busy writers from starving a statement. A key that has changed since the snapshot is locked anyway, if
+/// the statement can run again: that run then finds it unchanged. And since a region grants all keys of a request or none,
+/// keys that different transactions hold in turn are waited for one by one.
+final class LockAcquisition {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /// A request that was not answered is sent again that often: it is harmless to repeat.
+    private static final int UNANSWERED_MAX = 2;
+
+    private final RegionCalls calls;
+    private final LockResolver resolver;
+    private final KeepAlive keepAlive;
+    private final LockTable table;
+    private final LockRequest request;
+    private final LockWait wait;
+    private final Backoff backoff;
+    private final Deque<Part> open = new ArrayDeque<>();
+    private final SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
+    private final ValueBudget budget = ValueBudget.ofLocks();
+    private @Nullable Timestamp firstHolder;
+    private boolean waitsKeyByKey;
+    private boolean metNewer;
+    private boolean metDeleted;
+
+    /// Which version of its keys a part locks.
+    private enum Aim {
+        /// That at the part's timestamp; a newer one is refused.
+        SEEN,
+        /// The newest. The region neither locks nor waits for a key without a row.
+        NEWEST,
+        /// As SEEN, for keys that NEWEST found without a row.
+        ABSENT
+    }
+
+    /// Keys of one region, to be locked with one request that waits up to `waitMillis`.
+    private record Part(
+            List<ByteSlice> keys, Aim aim, Timestamp forUpdate, long waitMillis, int unanswered) {
+        Part of(List<ByteSlice> some) {
+            return new Part(some, aim, forUpdate, 0, unanswered);
+        }
+
+        Part of(int from, int to) {
+            return of(keys.subList(from, to));
+        }
+
+        Part with(Aim newAim, long newWaitMillis) {
+            return new Part(keys, newAim, forUpdate, newWaitMillis, unanswered);
+        }
+    }
+
+    LockAcquisition(
+            RegionCalls calls,
+            LockResolver resolver,
+            KeepAlive keepAlive,
+            LockTable table,
+            LockRequest request,
+            LockWait wait) {
+        this.calls = calls;
+        this.resolver = resolver;
+        this.keepAlive = keepAlive;
+        this.table = table;
+        this.request = request;
+        this.wait = wait;
+        this.backoff = new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
+    }
+
+    PessimisticLocker.Result run(List<ByteSlice> keys) {
+        Aim aim = request.onNewer() == OnNewer.READ ? Aim.NEWEST : Aim.SEEN;
+        enqueue(new Part(keys, aim, request.forUpdate(), 0, 0));
+        while (!open.isEmpty()) {
+            round();
+        }
+        return new PessimisticLocker.Result(rows, metNewer, metDeleted);
+    }
+
+    /// Every lock stores the primary key, so that counts towards a batch. While there is none, any key may become it.
+    private void enqueue(Part part) {
+        ByteSlice primary = table.primary();
+        int primaryBytes =
+                primary != null
+                        ? primary.length()
+                        : part.keys().stream().mapToInt(ByteSlice::length).max().orElse(0);
+        calls.batches(part.keys(), key -> key, key -> key.length() + primaryBytes)
+                .forEach(batch -> open.add(part.of(batch)));
+    }
+
+    private void retry(Part part) {
+        if (!part.keys().isEmpty()) {
+            open.addFirst(part);
+        }
+    }
+
+    private void round() {
+        List<Part> parts = nextParts();
+        List<Supplier<SendResult>> requests = new ArrayList<>();
+        parts.forEach(part -> requests.add(() -> withinBudget(ask(part))));
+        List<SendResult> results = Fanout.all(calls.env(), "lock", requests);
+        // What was locked is noted before any failure is thrown.
+        for (int i = 0; i < parts.size(); i++) {
+            note(parts.get(i), results.get(i));
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            handle(parts.get(i), results.get(i));
+        }
+    }
+
+    private List<Part> nextParts() {
+        if (table.primary() != null && open.stream().noneMatch(part -> part.waitMillis() > 0)) {
+            List<Part> all = List.copyOf(open);
+            open.clear();
+            return all;
+        }
+        Part first = open.removeFirst();
+        if (table.primary() != null || first.aim() != Aim.NEWEST || first.keys().size() == 1) {
+            return List.of(first);
+        }
+        // The key that the others would name as their primary may turn out to have no row.
+        retry(first.of(1, first.keys().size()));
+        return List.of(first.of(0, 1));
+    }
+
+    private ByteSlice primaryFor(Part part) {
+        ByteSlice primary = table.primary();
+        return primary == null ? part.keys().getFirst() : primary;
+    }
+
+    private SendResult ask(Part part) {
+        ByteSlice primary = primaryFor(part);
+        return calls.send(
+                part.keys().getFirst(),
+                RegionCalls.TIMEOUT_NANOS + part.waitMillis() * NANOS_PER_MILLI,
+                header ->
+                        new RegionRequest.PessimisticLock(
+                                header,
+                                part.keys(),
+                                primary,
+                                request.start(),
+                                part.forUpdate(),
+                                request.ageMillis().getAsLong() + KeepAlive.FIRST_TTL_MILLIS,
+                                part.waitMillis(),
+                                request.duplicate() != null,
+                                part.aim() == Aim.NEWEST,
+                                true,
+                                request.mode(),
+                                request.upgraded()));
+    }
+
+    private SendResult withinBudget(SendResult result) {
+        return result instanceof SendResult.Answered(RegionReply.Locked locked)
+                        && locked.error() == null
+                ? new SendResult.Answered(
+                        new RegionReply.Locked(
+                                null, budget.keepAll(locked.values()), locked.forUpdate()))
+                : result;
+    }
+
+    private void note(Part part, SendResult result) {
+        if (result instanceof SendResult.Unknown) {
+            table.addPerhaps(part.keys());
+        } else if (result instanceof SendResult.Answered(Answer answer) && answer.error() == null) {
+            granted(part, RegionCalls.as(RegionReply.Locked.class, answer));
+        }
+    }
+
+    private void granted(Part part, RegionReply.Locked reply) {
+        int count = reply.values().size();
+        Check.that(
+                count > 0 && count <= part.keys().size(),
+                "a reply has the values of the first keys");
+        List<ByteSlice> locked = new ArrayList<>(count);
+        List<ByteSlice> absent = new ArrayList<>(0);
+        for (int i = 0; i < count; i++) {
+            ByteSlice key = part.keys().get(i);
+            ByteSlice value = reply.values().get(i);
+            rows.put(key, new LockedRow(false, value));
+            (value == null && part.aim() == Aim.NEWEST ? absent : locked).add(key);
+        }
+        if (!locked.isEmpty()) {
+            ByteSlice primary = primaryFor(part);
+            table.add(locked, primary, new HeldLock(request.mode(), reply.forUpdate()));
+            // At once, because the wait for a later key may outlast the first time to live.
+            keepAlive.watch(request.start(), primary, request.ageMillis());
+        }
+        retry(part.of(count, part.keys().size()));
+        if (request.onNewer() == OnNewer.READ) {
+            return;
+        }
+        boolean isNewer = reply.forUpdate().isAfter(request.forUpdate());
+        metNewer |= isNewer;
+        metDeleted |= isNewer && !absent.isEmpty();
+        if (!isNewer || request.onNewer() == OnNewer.LOCK_ALL || request.duplicate() != null) {
+            retry(new Part(absent, Aim.ABSENT, reply.forUpdate(), 0, part.unanswered()));
+        } else if (table.primary() == null) {
+            // Looking for a primary among deleted rows would take a request for each.
+            open.clear();
+        }
+    }
+
+    private void handle(Part part, SendResult result) {
+        switch (result) {
+            case SendResult.Answered(Answer answer) -> {
+                KeyError error = answer.error();
+                if (error != null) {
+                    refused(part, error);
+                }
+            }
+            case SendResult.Regroup() -> {
+                backoff.pause();
+                enqueue(part);
+            }
+            case SendResult.Unavailable(String why) ->
+                    throw RegionCalls.unavailable(part.keys().getFirst(), why);
+            case SendResult.Unknown(String why) -> {
+                if (part.unanswered() >= UNANSWERED_MAX) {
+                    throw RegionCalls.unavailable(part.keys().getFirst(), why);
+                }
+                backoff.pause();
+                // With the same aim: a lock that was taken at a newer version would not be refused.
+                retry(
+                        new Part(
+                                part.keys(),
+                                part.aim(),
+                                part.forUpdate(),
+                                0,
+                                part.unanswered() + 1));
+            }
+        }
+    }
+
+    private void refused(Part part, KeyError error) {
+        switch (error) {
+            case KeyError.Locked(LockInfo lock) -> blocked(part, lock);
+            case KeyError.WaitTimeout(LockInfo lock) -> blocked(part, lock);
+            case KeyError.WriteConflict(ByteSlice key, _, _) -> {
+                if (request.onNewer() == OnNewer.FAIL) {
+                    throw Conflicts.newerRow(false);
+                }
+                if (request.waitPolicy() == WaitPolicy.SKIP_LOCKED) {
+                    // Its writer held it during this statement. Restarting instead would let busy
+                    // queue workers starve each other.
+                    skip(part, key);
+                } else {
+                    retry(part.with(Aim.NEWEST, 0));
+                }
+            }
+            case KeyError.AlreadyExists(ByteSlice key) ->
+                    throw Check.present(request.duplicate(), "only an insert finds what exists")
+                            .apply(key);
+            case KeyError.RolledBack _ ->
+                    throw Conflicts.rolledBack("it was silent for too long", false);
+            case KeyError.TooOld _ -> throw Conflicts.rolledBack("it is too old", false);
+            case KeyError.PessimisticLockNotFound _ -> throw Conflicts.lostLock();
+            case KeyError.Committed _,
+                    KeyError.CommitTooEarly _,
+                    KeyError.CommitTooLate _,
+                    KeyError.LockNotFound _ ->
+                    throw Check.unreachable("a request for locks is never answered by " + error);
+        }
+    }
+
+    private void blocked(Part part, LockInfo lock) {
+        Check.that(!lock.start().equals(request.start()), "no transaction waits for its own lock");
+        if (mayBeOver(lock)
+                && resolver.settleForWrite(lock, part.keys()) instanceof Settlement.Cleared) {
+            retry(part.of(part.keys()));
+            return;
+        }
+        switch (request.waitPolicy()) {
+            case NOWAIT -> throw LockWait.notAvailable(lock, "NOWAIT was asked for");
+            case SKIP_LOCKED -> skip(part, lock.key());
+            case WAIT -> await(part, lock);
+        }
+    }
+
+    private void await(Part part, LockInfo lock) {
+        long waitMillis = wait.nextSliceMillis(lock);
+        firstHolder = firstHolder == null ? lock.start() : firstHolder;
+        waitsKeyByKey |= !firstHolder.equals(lock.start());
+        int from = waitsKeyByKey ? part.keys().indexOf(lock.key()) : 0;
+        int to = waitsKeyByKey ? from + 1 : part.keys().size();
+        // A request that the holder's commit refused would go to the end of the line each time.
+        boolean keepsTurn =
+                to - from == 1
+                        && part.aim() == Aim.SEEN
+                        && request.onNewer() != OnNewer.FAIL
+                        && request.duplicate() == null;
+        retry(part.of(to, part.keys().size()));
+        retry(part.of(from, to).with(keepsTurn ? Aim.NEWEST : part.aim(), waitMillis));
+        retry(part.of(0, from));
+    }
+
+    /// Whether it is worth asking if the lock's transaction has ended.
+    private boolean mayBeOver(LockInfo lock) {
+        long nowMillis = request.start().millis() + request.ageMillis().getAsLong();
+        return resolver.isLeftOver(lock)
+                || switch (request.waitPolicy()) {
+                    case WAIT -> wait.suspects(lock, nowMillis);
+                    case SKIP_LOCKED ->
+                            lock.kind() != LockKind.PESSIMISTIC
+                                    || LockWait.isExpired(lock, nowMillis);
+                    case NOWAIT -> true;
+                };
+    }
+
+    private void skip(Part part, ByteSlice key) {
+        rows.put(key, new LockedRow(true, null));
+        List<ByteSlice> rest = new ArrayList<>(part.keys());
+        boolean removed = rest.remove(key);
+        Check.that(removed, "a region names one of the keys it was asked to lock");
+        retry(part.of(rest));
+    }
+}
