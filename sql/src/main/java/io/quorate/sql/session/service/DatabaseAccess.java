@@ -12,10 +12,11 @@ import io.quorate.sql.ddl.schema.SchemaManager;
 public final class DatabaseAccess {
     private DatabaseAccess() {}
 
-    /// The database for a new session. Asks other nodes only for a name that this node does not know, so
+    /// The database for a new session. Asks other nodes only for a name that this node would refuse, so
     /// that a node that is cut off still takes connections.
     public static DatabaseDescriptor find(SchemaManager schemas, String name) {
-        if (schemas.catalog().database(name) == null) {
+        DatabaseDescriptor known = schemas.catalog().database(name);
+        if (known == null || !known.allowsConnections()) {
             schemas.refresh();
         }
         DatabaseDescriptor database = schemas.catalog().requireDatabase(name);
