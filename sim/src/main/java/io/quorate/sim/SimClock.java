@@ -3,7 +3,7 @@ package io.quorate.sim;
 import io.quorate.common.env.Clock;
 
 /// The clocks of one machine: a monotonic one that may run too fast or too slow, and a wall clock
-/// that is besides off by some amount and may jump.
+/// that starts at the world's time, drifts with it and may jump.
 public final class SimClock implements Clock {
     /// The wall clock of a world starts at 2026-01-01T00:00:00Z.
     private static final long EPOCH_MILLIS = 1_767_225_600_000L;
@@ -21,6 +21,7 @@ public final class SimClock implements Clock {
         this.scheduler = scheduler;
         this.anchorWorldNanos = scheduler.nowNanos();
         this.anchorNanos = startNanos;
+        this.wallOffsetMillis = (anchorWorldNanos - startNanos) / NANOS_PER_MILLI;
     }
 
     @Override

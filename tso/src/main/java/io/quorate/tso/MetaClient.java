@@ -7,24 +7,32 @@ import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.api.LockAuthority;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.clock.PeerClocks;
+import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.ClusterClock;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
-final class MetaClient implements ClusterMeta {
+final class MetaClient implements ClusterMeta, ClusterClock {
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
     private final OracleChannel channel;
     private final LockAuthority lockAuthority;
+    private final PeerClocks clocks;
 
     MetaClient(
             NodeId node,
             NodeDirectory directory,
             ClusterNodes membership,
             OracleChannel channel,
-            LockAuthority lockAuthority) {
+            LockAuthority lockAuthority,
+            PeerClocks clocks) {
+        this.clocks = clocks;
         this.node = node;
         this.directory = directory;
         this.membership = membership;
@@ -84,6 +92,23 @@ final class MetaClient implements ClusterMeta {
     @Override
     public LockAuthority lockAuthority() {
         return lockAuthority;
+    }
+
+    @Override
+    public Map<NodeId, Offsets> offsets() {
+        return clocks.offsets();
+    }
+
+    @Override
+    public @Nullable ClockHistory history() {
+        if (!clocks.isActive()) {
+            return null;
+        }
+        TsoReply reply = channel.ask(new TsoRequest.ReadClockHistory());
+        if (reply instanceof TsoReply.History(ClockHistory history)) {
+            return history;
+        }
+        throw unexpected(reply);
     }
 
     private static Error unexpected(TsoReply reply) {

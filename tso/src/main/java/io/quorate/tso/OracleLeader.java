@@ -10,6 +10,8 @@ import io.quorate.raftstore.api.ReadResult;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.batch.SharedRounds;
+import io.quorate.tso.clock.PeerClocks;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaCommand;
 import io.quorate.tso.meta.MetaCommands;
 import io.quorate.tso.meta.MetaResult;
@@ -20,9 +22,12 @@ import io.quorate.tso.oracle.LeaderTerm;
 import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Answers requests to the oracle where this node leads its group.
 ///
@@ -30,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// majority's confirmation, one for all requests that came before it began. That makes an answer *fresh*: greater than all handed
 /// out before the request. That it is *unique* rests on the replicated limit alone.
 final class OracleLeader {
+    private static final Logger log = LoggerFactory.getLogger(OracleLeader.class);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /// How long one request may take here before the client is told to ask again.
@@ -44,6 +50,7 @@ final class OracleLeader {
     private final Env env;
     private final OracleReplica replica;
     private final NodeDirectory directory;
+    private final PeerClocks clocks;
     private final SharedRounds<Boolean> confirmations;
     private final LongAdder timestampsCounter;
     private final AgedTimestamp graceEnd = new AgedTimestamp(ClusterMeta.LEASE_GRACE_NANOS);
@@ -52,12 +59,29 @@ final class OracleLeader {
     /// The raising of the limit that is under way. Guarded by `lock`.
     private Promise<Boolean> raising = Promise.completed(true);
 
-    OracleLeader(Env env, OracleReplica replica, NodeDirectory directory) {
+    /// Whether the log last said that the oracle's time is not the wall time. Guarded by `lock`.
+    private boolean isSkewLogged;
+
+    /// The last term in which this leader has waited for the cluster's wall time.
+    private volatile long clockAwaitedTerm = LeaderTerm.NOT_LEADING;
+
+    OracleLeader(Env env, OracleReplica replica, NodeDirectory directory, PeerClocks clocks) {
+        this.clocks = clocks;
         this.directory = directory;
         this.env = env;
         this.replica = replica;
         this.confirmations = new SharedRounds<>(env, CALLERS_MAX, _ -> confirmNow());
         this.timestampsCounter = env.metrics().counter("quorate_tso_timestamps_total");
+        env.metrics()
+                .gauge(
+                        "quorate_tso_oracle_offset_millis",
+                        () -> Objects.requireNonNullElse(offsetMillis(), 0L));
+    }
+
+    /// By how much the oracle's time is ahead of the wall time; null unless this node leads.
+    @Nullable Long offsetMillis() {
+        ClockHistory.Sample sample = replica.term().sample();
+        return sample == null ? null : sample.offsetMillis();
     }
 
     TsoReply handle(TsoRequest request) {
@@ -89,7 +113,21 @@ final class OracleLeader {
                     agree(new MetaCommand.ChangeNodes(change));
             case TsoRequest.ReadMap() ->
                     surelyLeads() ? new TsoReply.CurrentMap(directory.map()) : notLeader();
+            case TsoRequest.ReadClockHistory() -> clockHistory();
         };
+    }
+
+    /// The history is sampled once a second, so a skew that has just begun is added here.
+    private TsoReply clockHistory() {
+        TsoReply now = timestamps(1);
+        if (!(now instanceof TsoReply.Timestamps)) {
+            return now;
+        }
+        ClockHistory history = replica.clockHistory();
+        ClockHistory.Sample sample = replica.term().sample();
+        return sample == null
+                ? notLeader()
+                : new TsoReply.History(history.with(sample, sample.oracleMillis()));
     }
 
     /// Leases that ended before the result are past their grace.
@@ -98,6 +136,11 @@ final class OracleLeader {
     }
 
     private TsoReply timestamps(int count) {
+        long term = replica.term().term();
+        if (term != LeaderTerm.NOT_LEADING && term != clockAwaitedTerm) {
+            clocks.awaitMajority();
+            clockAwaitedTerm = term;
+        }
         if (!surelyLeads()) {
             return notLeader();
         }
@@ -144,19 +187,41 @@ final class OracleLeader {
     /// Starts to raise the limit unless that is under way. True once a limit of this term holds.
     private Promise<Boolean> raiseLimit(long inTerm, long limitMillis) {
         Promise<Boolean> mine = new Promise<>();
+        ClockHistory.Sample sample = replica.term().sample();
+        if (sample == null) {
+            return Promise.completed(false);
+        }
         lock.lock();
         try {
             if (!raising.isDone()) {
                 return raising;
             }
             raising = mine;
+            logSkew(sample);
         } finally {
             lock.unlock();
         }
+        MetaCommand command =
+                clocks.isActive()
+                        ? new MetaCommand.RaiseLimitAt(limitMillis, sample)
+                        : new MetaCommand.RaiseLimit(limitMillis);
         replica.group()
-                .propose(inTerm, MetaCommands.encode(new MetaCommand.RaiseLimit(limitMillis)))
+                .propose(inTerm, MetaCommands.encode(command))
                 .whenDone(result -> mine.complete(limitRaised(inTerm, result)));
         return mine;
+    }
+
+    private void logSkew(ClockHistory.Sample sample) {
+        if (sample.isSkewed() && !isSkewLogged) {
+            log.warn(
+                    "the oracle's time is not known to match the wall time, so reads and restores as of"
+                            + " these times are refused offset_ms={} clocks_disagree={}",
+                    sample.offsetMillis(),
+                    sample.isDisputed());
+        } else if (!sample.isSkewed() && isSkewLogged) {
+            log.warn("the oracle's time matches the wall time again");
+        }
+        isSkewLogged = sample.isSkewed();
     }
 
     private boolean limitRaised(long inTerm, ProposeResult result) {

@@ -7,6 +7,8 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.tso.clock.PeerClocks;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaStateMachine;
 import io.quorate.tso.oracle.LeaderTerm;
 import java.util.List;
@@ -20,16 +22,23 @@ final class OracleReplica {
     private final RaftStore store;
     private final List<NodeId> firstVoters;
     private final NodeDirectory directory;
+    private final PeerClocks clocks;
     private final ReentrantLock beginning = new ReentrantLock();
     private volatile Life life;
 
-    private record Life(RaftGroup group, LeaderTerm term) {}
+    private record Life(RaftGroup group, LeaderTerm term, MetaStateMachine machine) {}
 
-    OracleReplica(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
+    OracleReplica(
+            Env env,
+            RaftStore store,
+            List<NodeId> firstVoters,
+            NodeDirectory directory,
+            PeerClocks clocks) {
         this.env = env;
         this.store = store;
         this.firstVoters = firstVoters;
         this.directory = directory;
+        this.clocks = clocks;
         life = begin();
         store.onUnknownGroup(GroupId.ORACLE, this::invited);
     }
@@ -41,6 +50,11 @@ final class OracleReplica {
     /// What the replica may hand out while it leads.
     LeaderTerm term() {
         return life.term;
+    }
+
+    /// As of the entries applied here.
+    ClockHistory clockHistory() {
+        return life.machine.clockHistory();
     }
 
     GroupStatus status() {
@@ -57,9 +71,9 @@ final class OracleReplica {
     }
 
     private Life begin() {
-        LeaderTerm term = new LeaderTerm(env.clock());
+        LeaderTerm term = new LeaderTerm(clocks::now);
         MetaStateMachine machine = new MetaStateMachine(env.disk(), term, directory::learn);
-        return new Life(store.openOrJoin(GroupId.ORACLE, firstVoters, machine), term);
+        return new Life(store.openOrJoin(GroupId.ORACLE, firstVoters, machine), term, machine);
     }
 
     private void invited(GroupId group) {

@@ -8,6 +8,7 @@ import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeStatus;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.clock.PeerClocks;
 import io.quorate.tso.rpc.TsoService;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// One node's share in the oracle: a replica of its group, its service on the network, and the
 /// clients through which this node asks it. One per node; it ends with the node.
 public final class TsoNode {
+    private final PeerClocks clocks;
     private final OracleReplica replica;
     private final OracleChannel channel;
     private final OracleClient oracle;
@@ -33,8 +35,10 @@ public final class TsoNode {
     ///
     /// @param directory told of each change of the cluster map
     public TsoNode(Env env, RaftStore store, List<NodeId> firstVoters, NodeDirectory directory) {
-        replica = new OracleReplica(env, store, firstVoters, directory);
-        OracleLeader leader = new OracleLeader(env, replica, directory);
+        clocks = new PeerClocks(env, directory);
+        replica = new OracleReplica(env, store, firstVoters, directory, clocks);
+        OracleLeader leader = new OracleLeader(env, replica, directory, clocks);
+        clocks.start(leader::offsetMillis);
         env.network().serve(TsoService.service(), (_, request) -> leader.handle(request));
         channel = new OracleChannel(env, replica, leader, () -> candidates(store, directory));
         oracle = new OracleClient(env, channel);
@@ -45,7 +49,8 @@ public final class TsoNode {
                         directory,
                         registry,
                         channel,
-                        new LockLeases(replica, leader, this::leader));
+                        new LockLeases(replica, leader, this::leader),
+                        clocks);
     }
 
     /// Who may lead the oracle: the live nodes that say that they vote in its group, or else anybody.
@@ -79,5 +84,10 @@ public final class TsoNode {
 
     public GroupStatus status() {
         return replica.status();
+    }
+
+    /// Stops reading the other nodes' clocks. The replica ends with its store.
+    public void stop() {
+        clocks.close();
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.common.env.MachineDisk;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,6 +44,28 @@ final class BackupDirectory {
     record Chain(List<StoredBackup> backups, Timestamp at) {
         Manifest last() {
             return backups.getLast().manifest();
+        }
+
+        /// Reads every byte, and throws DATA_CORRUPTED unless all are as they were written.
+        void verify(JobContext context, Workers workers) throws IOException {
+            List<Map.Entry<DataFile, List<Manifest.Block>>> files = new ArrayList<>();
+            for (StoredBackup backup : backups) {
+                backup.manifest()
+                        .files()
+                        .forEach((number, blocks) ->
+                                files.add(Map.entry(backup.file(number), blocks)));
+            }
+            Progress progress = new Progress(context, "verified", files.size(), "files");
+            workers.run(
+                    files.size(),
+                    context.parallel(),
+                    (number, _) -> {
+                        List<Manifest.Block> blocks = files.get(number).getValue();
+                        files.get(number).getKey().verify(blocks);
+                        progress.add(blocks.stream().mapToLong(Manifest.Block::versions).sum());
+                        progress.endPart();
+                    },
+                    progress::show);
         }
     }
 
@@ -136,15 +160,49 @@ final class BackupDirectory {
     }
 
     /// The timestamp that a time stands for: that of a backup taken in its millisecond, or else the first of it.
-    Timestamp timestampOf(Instant time) throws IOException {
+    Timestamp timestampOf(Instant time, Consumer<String> output) throws IOException {
         long millis = time.toEpochMilli();
+        Manifest covering = null;
         for (Folder folder : finished().reversed()) {
             StoredBackup backup = openUnlessDamaged(folder, _ -> {});
-            if (backup != null && backup.manifest().at().millis() == millis) {
-                return backup.manifest().at();
+            Manifest manifest = backup == null ? null : backup.manifest();
+            if (manifest != null && manifest.at().millis() == millis) {
+                return manifest.at();
+            }
+            if (manifest != null
+                    && covering == null
+                    && manifest.since().millis() < millis
+                    && millis < manifest.at().millis()) {
+                covering = manifest;
             }
         }
-        return Timestamp.of(Math.clamp(millis, 0, Timestamp.MAX.millis()), 0);
+        Timestamp at = Timestamp.of(Math.clamp(millis, 0, Timestamp.MAX.millis()), 0);
+        if (covering != null) {
+            requireWallTime(covering.clocks(), at, output);
+        }
+        return at;
+    }
+
+    private static void requireWallTime(
+            @Nullable ClockHistory clocks, Timestamp at, Consumer<String> output) {
+        if (clocks == null) {
+            output.accept(
+                    "warning: this backup has no clock history. If its cluster had been stopped, its times lag behind"
+                            + " the wall clock for twice as long as the stop, and a later state is restored");
+            return;
+        }
+        ClockHistory.Period skew = clocks.skewAt(at.millis());
+        if (skew != null) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            Progress.time(at) + " cannot be mapped to a timestamp")
+                    .withDetail(skew.explanation())
+                    .withHint(
+                            "Choose another time, or give --time a timestamp, such as a value of txid_current()."
+                                    + " By the oracle's clock this time is "
+                                    + at.value()
+                                    + ".");
+        }
     }
 
     /// The newest chain that covers a timestamp. Damage in other backups does not matter.

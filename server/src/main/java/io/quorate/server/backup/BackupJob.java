@@ -1,12 +1,14 @@
 package io.quorate.server.backup;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.VersionQuery;
 import io.quorate.sql.api.BackupService;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,11 +105,11 @@ public final class BackupJob {
     /// Extending a chain that cannot be restored would only look like a backup.
     private Manifest parent() throws IOException {
         BackupDirectory.Chain chain = directory.latest();
-        for (StoredBackup backup : chain.backups()) {
-            for (Map.Entry<Integer, List<Manifest.Block>> file :
-                    backup.manifest().files().entrySet()) {
-                backup.file(file.getKey()).requireSize(file.getValue());
-            }
+        try {
+            chain.verify(context, workers);
+        } catch (QuorateException damaged) {
+            throw damaged.withHint(
+                    "An incremental backup on top of it could not be restored. Take a full backup.");
         }
         return chain.last();
     }
@@ -161,13 +163,15 @@ public final class BackupJob {
                         service.hold(new BackupService.Point(id, since), HOLD_MILLIS);
                     }
                 });
+        ByteSlice clocks = service.clockHistory();
         return new Manifest(
                 id,
                 parent == null ? 0 : parent.id(),
                 since,
                 plan.at(),
                 plan.nextId(),
-                files.values().stream().flatMap(List::stream).toList());
+                files.values().stream().flatMap(List::stream).toList(),
+                clocks.isEmpty() ? null : ClockHistory.read(new ByteReader(clocks)));
     }
 
     /// Regions may split and merge later: a query continues across their boundaries.

@@ -6,11 +6,13 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.region.api.KeyRange;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The table of contents of one backup, with the checksums of its data.
 ///
@@ -18,10 +20,17 @@ import java.util.stream.Collectors;
 /// @param since the parent's timestamp; `at` for a full backup
 /// @param nextId above all object ids at `at`
 /// @param blocks in key order
+/// @param clocks null if the cluster recorded none; such a manifest is written in version 1
 record Manifest(
-        long id, long parent, Timestamp since, Timestamp at, long nextId, List<Block> blocks) {
+        long id,
+        long parent,
+        Timestamp since,
+        Timestamp at,
+        long nextId,
+        List<Block> blocks,
+        @Nullable ClockHistory clocks) {
     private static final ByteSlice MAGIC = ByteSlice.utf8("QBKM");
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /// A compressed page in a data file. Its keys belong to one index, or to the catalog.
     record Block(
@@ -56,7 +65,7 @@ record Manifest(
     ByteSlice encode() {
         ByteWriter out = new ByteWriter();
         out.putRaw(MAGIC);
-        out.putByte(VERSION);
+        out.putByte(clocks == null ? 1 : VERSION);
         out.putLong(id);
         out.putLong(parent);
         out.putLong(since.value());
@@ -73,6 +82,9 @@ record Manifest(
             out.putBytes(block.first);
             out.putBytes(block.last);
         }
+        if (clocks != null) {
+            clocks.write(out);
+        }
         out.putInt(DataFile.checksum(out.backingArray(), out.length()));
         return out.intoSlice();
     }
@@ -88,9 +100,9 @@ record Manifest(
         }
         ByteReader in = new ByteReader(all.slice(MAGIC.length(), length));
         int version = in.getByte();
-        if (version != VERSION) {
+        if (version < 1 || version > VERSION) {
             throw new CorruptBytes(
-                    "has version " + version + ", and this release reads version " + VERSION);
+                    "has version " + version + ", and this release reads up to version " + VERSION);
         }
         long id = in.getLong();
         long parent = in.getLong();
@@ -110,7 +122,8 @@ record Manifest(
                             in.getBytes(),
                             in.getBytes()));
         }
+        ClockHistory clocks = version >= 2 ? ClockHistory.read(in) : null;
         in.expectEnd();
-        return new Manifest(id, parent, since, at, nextId, blocks);
+        return new Manifest(id, parent, since, at, nextId, blocks, clocks);
     }
 }

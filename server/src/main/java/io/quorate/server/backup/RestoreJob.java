@@ -34,9 +34,9 @@ public final class RestoreJob {
         workers = new Workers(context);
     }
 
-    /// The timestamp that a restore to this time uses.
+    /// The timestamp that a restore to this time uses. Throws if the oracle's time was not the wall time then.
     public Timestamp timestampOf(Instant time) throws IOException {
-        return directory.timestampOf(time);
+        return directory.timestampOf(time, context.output());
     }
 
     /// Verifies what a restore would read, without a cluster.
@@ -103,23 +103,7 @@ public final class RestoreJob {
 
     private BackupDirectory.Chain verified(@Nullable Timestamp at) throws IOException {
         BackupDirectory.Chain chain = at == null ? directory.latest() : directory.covering(at);
-        List<Map.Entry<DataFile, List<Manifest.Block>>> files = new ArrayList<>();
-        for (StoredBackup backup : chain.backups()) {
-            backup.manifest()
-                    .files()
-                    .forEach((number, blocks) -> files.add(Map.entry(backup.file(number), blocks)));
-        }
-        Progress progress = new Progress(context, "verified", files.size(), "files");
-        workers.run(
-                files.size(),
-                context.parallel(),
-                (number, _) -> {
-                    List<Manifest.Block> blocks = files.get(number).getValue();
-                    files.get(number).getKey().verify(blocks);
-                    progress.add(blocks.stream().mapToLong(Manifest.Block::versions).sum());
-                    progress.endPart();
-                },
-                progress::show);
+        chain.verify(context, workers);
         for (StoredBackup backup : chain.backups()) {
             context.output()
                     .accept(

@@ -34,7 +34,7 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--time",
             paramLabel = "TIME",
             description =
-                    "any time that the backups cover, with its zone: 2026-01-31T12:00:00Z or '2026-01-31 13:00:00.5+01' (default: the newest backup)")
+                    "any time that the backups cover, with its zone: 2026-01-31T12:00:00Z or '2026-01-31 13:00:00.5+01'; or a value of txid_current() (default: the newest backup)")
     private @Nullable String time;
 
     @Option(
@@ -49,13 +49,20 @@ final class RestoreCommand implements Callable<Integer> {
                 new RestoreJob(
                         options.context(Objects.requireNonNull(spec).commandLine().getOut()),
                         directory);
-        Timestamp at = time == null ? null : job.timestampOf(instant(time));
+        Timestamp at = time == null ? null : timestamp(job, time);
         if (check) {
             job.check(at);
         } else {
             job.run(at);
         }
         return 0;
+    }
+
+    /// Odd timestamps belong to commits, so a number is rounded down to an even one.
+    private static Timestamp timestamp(RestoreJob job, String text) throws IOException {
+        return text.matches("[0-9]{15,18}")
+                ? new Timestamp(Long.parseLong(text) & ~1L)
+                : job.timestampOf(instant(text));
     }
 
     /// ISO 8601, or PostgreSQL's output of a `timestamptz`.

@@ -54,6 +54,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private final Env env;
     private final RaftStore raft;
+    private final TsoNode tso;
     private final StorageEngine engine;
     private final RegionStore regions;
     private final QuorateSql sql;
@@ -127,7 +128,7 @@ public final class QuorateNode implements AutoCloseable {
                         boundTemporaryFiles(machine, descriptors), directory, placement.replicas());
         env = founding.env();
         raft = new RaftStore(env, RaftStoreConfig.standard(clusterId));
-        TsoNode tso = new TsoNode(env, raft, founding.firstVoters(), directory);
+        tso = new TsoNode(env, raft, founding.firstVoters(), directory);
         registry = tso.registry();
         Path engineDirectory = Path.of(env.disk().machinePath(ENGINE_DIRECTORY));
         boolean rebuilds =
@@ -332,6 +333,7 @@ public final class QuorateNode implements AutoCloseable {
         garbageCollection.close();
         sql.close();
         regions.close();
+        tso.stop();
         raft.close();
         engine.close();
         log.info("node stopped node={}", env.node());

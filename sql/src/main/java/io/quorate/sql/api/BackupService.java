@@ -28,6 +28,11 @@ public interface BackupService {
     /// Ends the hold of a backup, if it has one.
     void release(long backup);
 
+    /// The encoded periods in which the oracle's time was not the wall time; empty if the cluster records none.
+    default ByteSlice clockHistory() {
+        return ByteSlice.EMPTY;
+    }
+
     /// Closes an empty cluster to SQL clients, or finds it closed for the same point. Returns the ranges that the
     /// catalog's indexes have, in key order.
     ///

@@ -35,6 +35,7 @@ public final class BackupWire implements BackupService {
     private static final int SPLIT = 6;
     private static final int INGEST = 7;
     private static final int FINISH_RESTORE = 8;
+    private static final int CLOCK_HISTORY = 9;
 
     private final UnaryOperator<ByteSlice> transport;
 
@@ -111,6 +112,7 @@ public final class BackupWire implements BackupService {
                 VersionPage catalog = new VersionPage(in.getBytes());
                 yield _ -> service.finishRestore(point, catalog);
             }
+            case CLOCK_HISTORY -> out -> out.putBytes(service.clockHistory());
             default -> throw new CorruptBytes("kind " + kind);
         };
     }
@@ -153,6 +155,19 @@ public final class BackupWire implements BackupService {
     @Override
     public void release(long backup) {
         call(RELEASE, out -> out.putLong(backup));
+    }
+
+    @Override
+    public ByteSlice clockHistory() {
+        try {
+            return call(CLOCK_HISTORY, _ -> {}).getBytes();
+        } catch (QuorateException refused) {
+            // The answer of a release that has no such call.
+            if (refused.code() == ErrorCode.PROTOCOL_VIOLATION) {
+                return ByteSlice.EMPTY;
+            }
+            throw refused;
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.sql.backup;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Env;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -16,6 +17,9 @@ import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.ClusterClock;
+import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TransactionManager;
 import java.util.List;
@@ -27,6 +31,7 @@ public final class Backups implements BackupService {
     private final OwnTransactions own;
     private final TimestampOracle oracle;
     private final RegionClient regions;
+    private final @Nullable ClusterClock clock;
     private final BackupPlanner planner;
     private final Restores restores;
 
@@ -42,6 +47,7 @@ public final class Backups implements BackupService {
         this.own = new OwnTransactions(transactions);
         this.oracle = oracle;
         this.regions = regions;
+        clock = ClusterClock.of(meta);
         planner = new BackupPlanner(transactions, store, meta, regions);
         restores = new Restores(env, transactions, oracle, meta, store, sessions, regions);
     }
@@ -86,6 +92,16 @@ public final class Backups implements BackupService {
     }
 
     @Override
+    public ByteSlice clockHistory() {
+        ClockHistory history = clock == null ? null : clock.history();
+        ByteWriter out = new ByteWriter();
+        if (history != null) {
+            history.write(out);
+        }
+        return out.intoSlice();
+    }
+
+    @Override
     public List<KeyRange> beginRestore(Point point, long nextId, VersionPage catalog) {
         return restores.begin(point, nextId, catalog);
     }
@@ -122,7 +138,7 @@ public final class Backups implements BackupService {
         return new Graveyard() {
             @Override
             public Timestamp heldAt() {
-                return Timestamp.min(graveyard.heldAt(), own.call(Hold::lowest));
+                return Timestamp.min(graveyard.heldAt(), held());
             }
 
             @Override
@@ -136,6 +152,23 @@ public final class Backups implements BackupService {
                 graveyard.buried(ranges);
             }
         };
+    }
+
+    /// For a while after an outage, everything is kept that was kept when it began. Clients can then still ask for the
+    /// outcome of the commits that it interrupted, and an incremental backup can follow a hold that ended during it.
+    private Timestamp held() {
+        long keptMillis = GarbageConfig.STANDARD.keptMillis();
+        ClockHistory history = clock == null ? null : clock.history();
+        return own.call(transaction -> {
+            long now = transaction.start().millis();
+            if (history == null || now - history.lastOutage().untilMillis() > keptMillis) {
+                return Hold.lowest(transaction, now);
+            }
+            long stopped = history.lastOutage().fromMillis();
+            return Timestamp.min(
+                    Timestamp.of(Math.max(0, stopped - keptMillis), 0),
+                    Hold.lowest(transaction, stopped));
+        });
     }
 
     private boolean isRestoring() {

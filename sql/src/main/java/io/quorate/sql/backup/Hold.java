@@ -27,11 +27,10 @@ record Hold(long backup, Timestamp at, long untilMillis) {
         return value == null ? null : decode(backup, value);
     }
 
-    /// The lowest timestamp that is held now.
-    static Timestamp lowest(Transaction transaction) {
-        long now = transaction.start().millis();
+    /// The lowest timestamp that is held at that time.
+    static Timestamp lowest(Transaction transaction, long nowMillis) {
         return all(transaction).stream()
-                .filter(hold -> hold.untilMillis > now)
+                .filter(hold -> hold.untilMillis > nowMillis)
                 .map(Hold::at)
                 .reduce(Timestamp.MAX, Timestamp::min);
     }

@@ -11,9 +11,11 @@ import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import io.quorate.tso.api.ClusterNodes;
+import io.quorate.tso.internal.ClusterClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// SHOW NODES and ALTER NODE.
@@ -29,7 +31,9 @@ final class NodeStatements {
                     OutputColumn.computed("leaders", SqlType.INT4),
                     OutputColumn.computed("load", SqlType.INT8),
                     OutputColumn.computed("max_version", SqlType.INT4),
-                    OutputColumn.computed("cluster_version", SqlType.INT4));
+                    OutputColumn.computed("cluster_version", SqlType.INT4),
+                    OutputColumn.computed("clock_offset_ms", SqlType.INT8),
+                    OutputColumn.computed("oracle_offset_ms", SqlType.INT8));
 
     private final ClusterMeta meta;
     private final TransactionState transactions;
@@ -43,10 +47,13 @@ final class NodeStatements {
     UtilityResult show() {
         ClusterNodes membership = membership();
         long version = membership.map().version();
+        ClusterClock clock = ClusterClock.of(meta);
+        Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (NodeStatus status : membership.status()) {
             NodeRecord node = status.node();
             boolean isLive = status.liveness() == NodeStatus.Liveness.LIVE;
+            ClusterClock.Offsets offsets = clocks.get(node.id());
             rows.add(
                     new @Nullable Object[] {
                         (long) node.id().value(),
@@ -58,7 +65,9 @@ final class NodeStatements {
                         isLive ? (long) status.leaders() : null,
                         isLive ? status.load() : null,
                         (long) node.versions().newest(),
-                        version
+                        version,
+                        offsets == null ? null : offsets.clockMillis(),
+                        offsets == null ? null : offsets.oracleMillis()
                     });
         }
         return new UtilityResult.Rows(rows, "SHOW");

@@ -129,7 +129,7 @@ final class Snapshots {
     }
 
     private Timestamp timestampOf(SystemTime time) {
-        return SnapshotNames.systemTime(time, session.format(), now());
+        return SnapshotNames.systemTime(time, session.format(), now(), services);
     }
 
     private Timestamp now() {

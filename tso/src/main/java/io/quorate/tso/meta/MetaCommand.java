@@ -3,6 +3,7 @@ package io.quorate.tso.meta;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.List;
 
@@ -11,6 +12,9 @@ public sealed interface MetaCommand {
     /// The leader may hand out timestamps up to this millisecond. Answered by
     /// [MetaResult.LimitRaised].
     record RaiseLimit(long limitMillis) implements MetaCommand {}
+
+    /// As [RaiseLimit], and adds a sample to the clock history. Cluster version 3.
+    record RaiseLimitAt(long limitMillis, ClockHistory.Sample sample) implements MetaCommand {}
 
     /// Answered by [MetaResult.Ids].
     record AllocateIds(int count) implements MetaCommand {}

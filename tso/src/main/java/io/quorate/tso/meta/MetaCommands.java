@@ -7,6 +7,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.NodeId;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.nodes.NodeChange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +27,13 @@ public final class MetaCommands {
             case MetaCommand.RaiseLimit(long limitMillis) -> {
                 out.putByte(1);
                 out.putVarLong(limitMillis);
+            }
+            case MetaCommand.RaiseLimitAt(long limitMillis, ClockHistory.Sample sample) -> {
+                out.putByte(21);
+                out.putVarLong(limitMillis);
+                out.putVarLong(sample.oracleMillis());
+                out.putLong(sample.wallMillis());
+                out.putBoolean(sample.isDisputed());
             }
             case MetaCommand.AllocateIds(int count) -> {
                 out.putByte(2);
@@ -85,6 +93,11 @@ public final class MetaCommands {
                                     new NodeId(in.getVarInt()), in.getVarLong());
                     case 6 -> new MetaCommand.ChangeNodes(NodeChange.read(in));
                     case 20 -> new MetaCommand.ChangeLockLeases(readLeases(in), readIds(in));
+                    case 21 ->
+                            new MetaCommand.RaiseLimitAt(
+                                    in.getVarLong(),
+                                    new ClockHistory.Sample(
+                                            in.getVarLong(), in.getLong(), in.getBoolean()));
                     default -> throw new CorruptBytes("no entry of the oracle has kind " + kind);
                 };
         in.expectEnd();

@@ -17,8 +17,8 @@ final class MetaFile {
     /// "QTSO".
     private static final int MAGIC = 0x5154_534f;
 
-    /// 2: the members of the group. 3: the cluster map and the lock leases.
-    private static final int VERSION = 3;
+    /// 2: the members of the group. 3: the cluster map and the lock leases. 4: the clock history.
+    private static final int VERSION = 4;
 
     private final WholeFile file;
 
@@ -32,7 +32,7 @@ final class MetaFile {
     void save(Saved saved) throws IOException {
         ByteWriter out = new ByteWriter(256);
         out.putInt(MAGIC);
-        out.putByte(VERSION);
+        out.putByte(saved.state().hasClockHistory() ? VERSION : 3);
         out.putLong(saved.index());
         out.putLong(saved.term());
         Membership members = saved.members();
@@ -70,7 +70,8 @@ final class MetaFile {
         long index = in.getLong();
         long term = in.getLong();
         Membership members = version >= 2 && in.getBoolean() ? Membership.CODEC.read(in) : null;
-        Saved saved = new Saved(index, term, members, MetaState.read(in, version >= 3));
+        Saved saved =
+                new Saved(index, term, members, MetaState.read(in, version >= 3, version >= 4));
         in.expectEnd();
         return saved;
     }

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// The oracle's state on its way to another replica: one piece, described in `docs/rpc.md`.
 record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
         implements SnapshotSource {
-    /// 2: the cluster map and the lock leases. A snapshot of version 1 may still wait on disk to be installed.
-    private static final int VERSION = 2;
+    /// 2: the cluster map and the lock leases. 3: the clock history. An older snapshot may still wait on disk to be
+    /// installed.
+    private static final int VERSION = 3;
 
     static ByteSlice encode(MetaState state) {
         ByteWriter out = new ByteWriter();
-        out.putByte(VERSION);
+        out.putByte(state.hasClockHistory() ? VERSION : 2);
         state.write(out);
         return out.toSlice();
     }
@@ -32,7 +33,7 @@ record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
             if (version < 1 || version > VERSION) {
                 throw new CorruptBytes("the oracle's state has version " + version);
             }
-            MetaState state = MetaState.read(in, version >= 2);
+            MetaState state = MetaState.read(in, version >= 2, version >= 3);
             in.expectEnd();
             return state;
         }

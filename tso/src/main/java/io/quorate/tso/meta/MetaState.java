@@ -8,6 +8,7 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.LockAuthority.Lease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import io.quorate.tso.nodes.NodeRules;
@@ -34,6 +35,17 @@ final class MetaState {
 
     private ClusterMap map = ClusterMap.EMPTY;
 
+    private ClockHistory clockHistory = ClockHistory.EMPTY;
+
+    ClockHistory clockHistory() {
+        return clockHistory;
+    }
+
+    /// Never before cluster version 3. Until then the state is written as older releases read it.
+    boolean hasClockHistory() {
+        return !clockHistory.equals(ClockHistory.EMPTY);
+    }
+
     ClusterMap map() {
         return map;
     }
@@ -47,6 +59,10 @@ final class MetaState {
             case MetaCommand.RaiseLimit(long wanted) -> {
                 limitMillis = Math.max(limitMillis, wanted);
                 yield new MetaResult.LimitRaised(limitMillis);
+            }
+            case MetaCommand.RaiseLimitAt(long wanted, ClockHistory.Sample sample) -> {
+                clockHistory = clockHistory.with(sample, limitMillis);
+                yield apply(new MetaCommand.RaiseLimit(wanted));
             }
             case MetaCommand.AllocateIds(int count) -> {
                 Check.that(count > 0, "at least one id is asked for");
@@ -125,10 +141,13 @@ final class MetaState {
         });
         map.write(out);
         MetaCommands.writeLeases(lockLeases.values(), out);
+        if (hasClockHistory()) {
+            clockHistory.write(out);
+        }
     }
 
     /// @param hasMap false for formats from before the cluster map and the lock leases
-    static MetaState read(ByteReader in, boolean hasMap) {
+    static MetaState read(ByteReader in, boolean hasMap, boolean hasClockHistory) {
         MetaState state = new MetaState();
         state.limitMillis = in.getVarLong();
         state.nextId = in.getVarLong();
@@ -145,6 +164,9 @@ final class MetaState {
         if (hasMap) {
             state.map = ClusterMap.read(in);
             MetaCommands.readLeases(in).forEach(lease -> state.lockLeases.put(lease.id(), lease));
+        }
+        if (hasClockHistory) {
+            state.clockHistory = ClockHistory.read(in);
         }
         return state;
     }

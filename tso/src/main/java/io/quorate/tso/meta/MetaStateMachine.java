@@ -9,6 +9,7 @@ import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.Role;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
+import io.quorate.tso.internal.ClockHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class MetaStateMachine implements StateMachine {
     private long appliedTerm;
     private @Nullable Membership members;
     private volatile long durableIndex;
+    private volatile ClockHistory clockHistory = ClockHistory.EMPTY;
 
     /// When it was last saved, or could not be.
     private long triedIndex;
@@ -68,8 +70,13 @@ public final class MetaStateMachine implements StateMachine {
             members = saved.members();
             durableIndex = saved.index();
             triedIndex = saved.index();
-            maps.accept(state.map());
+            publish();
         }
+    }
+
+    /// For any thread.
+    public ClockHistory clockHistory() {
+        return clockHistory;
     }
 
     @Override
@@ -107,7 +114,7 @@ public final class MetaStateMachine implements StateMachine {
                 members = entry.members();
             }
         }
-        maps.accept(state.map());
+        publish();
         if (appliedIndex - triedIndex >= SAVE_ENTRIES) {
             trySave();
         }
@@ -132,6 +139,11 @@ public final class MetaStateMachine implements StateMachine {
         if (appliedIndex > durableIndex) {
             trySave();
         }
+    }
+
+    private void publish() {
+        clockHistory = state.clockHistory();
+        maps.accept(state.map());
     }
 
     private void trySave() {
@@ -167,7 +179,7 @@ public final class MetaStateMachine implements StateMachine {
     @Override
     public void install(SnapshotSource snapshot) {
         state = MetaSnapshot.decode(snapshot);
-        maps.accept(state.map());
+        publish();
         appliedIndex = snapshot.index();
         appliedTerm = snapshot.term();
         members = snapshot.members();

@@ -1,10 +1,16 @@
 package io.quorate.tso.oracle;
 
-import io.quorate.common.env.Clock;
+/// A node's monotonic clock and the wall time at one moment.
+public record ClockReading(long nanos, long wallMillis, Source source) {
+    /// How far the wall time can be trusted.
+    public enum Source {
+        /// Too few other nodes were heard: it is this node's clock alone.
+        LOCAL,
 
-/// Both clocks of a node at one moment.
-public record ClockReading(long nanos, long wallMillis) {
-    public static ClockReading of(Clock clock) {
-        return new ClockReading(clock.nanos(), clock.wallMillis());
+        /// The clocks disagree, but a majority of them has reached this time.
+        DISPUTED,
+
+        /// A majority of the clocks shows this time.
+        MAJORITY
     }
 }

@@ -1,21 +1,24 @@
 package io.quorate.tso.oracle;
 
-import io.quorate.common.env.Clock;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.meta.MetaStateMachine.RoleListener;
 import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The allocator of a node, shared by the threads that ask it and the loop that tells it of Raft.
 public final class LeaderTerm implements RoleListener {
     /// [#term()] of a node that does not lead.
     public static final long NOT_LEADING = -1;
 
-    private final Clock clock;
+    private final Supplier<ClockReading> clock;
     private final ReentrantLock lock = new ReentrantLock();
     private final TimestampAllocator allocator = new TimestampAllocator();
     private volatile long term = NOT_LEADING;
+    private volatile ClockHistory.@Nullable Sample sample;
 
-    public LeaderTerm(Clock clock) {
+    public LeaderTerm(Supplier<ClockReading> clock) {
         this.clock = clock;
     }
 
@@ -23,7 +26,7 @@ public final class LeaderTerm implements RoleListener {
     public void leads(long newTerm, long limitMillis) {
         lock.lock();
         try {
-            allocator.lead(newTerm, limitMillis, ClockReading.of(clock));
+            allocator.lead(newTerm, limitMillis, clock.get());
             term = newTerm;
         } finally {
             lock.unlock();
@@ -35,6 +38,7 @@ public final class LeaderTerm implements RoleListener {
         lock.lock();
         try {
             term = NOT_LEADING;
+            sample = null;
             allocator.follow(newTerm);
         } finally {
             lock.unlock();
@@ -46,10 +50,24 @@ public final class LeaderTerm implements RoleListener {
         return term;
     }
 
+    /// Both times as of the last allocation; null unless this node leads.
+    public ClockHistory.@Nullable Sample sample() {
+        return sample;
+    }
+
     public Allocation allocate(int count) {
         lock.lock();
         try {
-            return allocator.allocate(count, ClockReading.of(clock));
+            ClockReading now = clock.get();
+            Allocation allocation = allocator.allocate(count, now);
+            if (term != NOT_LEADING) {
+                sample =
+                        new ClockHistory.Sample(
+                                allocator.currentMillis(),
+                                now.wallMillis(),
+                                now.source() == ClockReading.Source.DISPUTED);
+            }
+            return allocation;
         } finally {
             lock.unlock();
         }

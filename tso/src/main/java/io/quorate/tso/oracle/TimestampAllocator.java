@@ -17,12 +17,12 @@ import io.quorate.tso.api.Timestamp;
 /// - its milliseconds never exceed the replicated limit of that term;
 /// - values grow strictly and are even.
 ///
-/// How physical time follows the wall clock, so that lock and lease lives mean something whatever one
-/// machine's clock does:
-/// - the wall is at most [#JUMP_MILLIS_MAX] ahead: taken at once, except by a new leader, whose wall
-///   clock nobody has seen yet;
-/// - farther ahead, or a new leader: time runs at one and a half times its rate until they meet. A
-///   lock that is renewed every half of its life survives that;
+/// How physical time follows the wall time:
+/// - a time that a majority of the nodes' clocks has reached is taken at once, so an outage is skipped.
+///   Leases and locks that it ends could not be renewed for that long; their holders fail to commit;
+/// - this node's clock alone may be wrong, and a step ahead cannot be undone. It is taken if it is at most
+///   [#JUMP_MILLIS_MAX] ahead and this leader has met it before. Otherwise time runs at one and a half
+///   times its rate, which a lock that is renewed every half of its life survives;
 /// - the wall is behind: time goes on at nine tenths of its rate, and never stands still.
 public final class TimestampAllocator {
     /// How far ahead of physical time the limit is set.
@@ -31,7 +31,7 @@ public final class TimestampAllocator {
     /// How much of the window is left when the next one is asked for.
     public static final long EXTEND_MILLIS = 500;
 
-    /// The most that physical time follows the wall clock in one step.
+    /// The most that physical time follows the local wall clock in one step.
     public static final long JUMP_MILLIS_MAX = 10_000;
 
     private static final long LOGICAL_END = 1L << Timestamp.LOGICAL_BITS;
@@ -69,11 +69,8 @@ public final class TimestampAllocator {
         ledTerm = newTerm;
         term = newTerm;
         limitMillis = replicatedLimitMillis;
-        // The first leader of a new cluster takes its wall clock as it is: there is no lock or
-        // lease
-        // whose life a wrong clock could cut short.
         meeting = replicatedLimitMillis > 0;
-        currentMillis = meeting ? replicatedLimitMillis + 1 : Math.max(1, now.wallMillis());
+        currentMillis = meeting ? replicatedLimitMillis + 1 : 0;
         logical = 0;
         physicalNanos = currentMillis * NANOS_PER_MILLI;
         lastNanos = now.nanos();
@@ -119,7 +116,17 @@ public final class TimestampAllocator {
                 term, first, extend ? currentMillis + WINDOW_MILLIS : NOT_WANTED);
     }
 
+    /// Physical time as of the last allocation.
+    public long currentMillis() {
+        return currentMillis;
+    }
+
     private void advance(ClockReading now) {
+        if (currentMillis == 0) {
+            // A new cluster takes the wall time as it is: it has no lock or lease to cut short.
+            lastNanos = now.nanos();
+            moveTo(Math.max(1, now.wallMillis()));
+        }
         long elapsedNanos = now.nanos() - lastNanos;
         Check.that(elapsedNanos >= 0, "the monotonic clock never goes back");
         lastNanos = now.nanos();
@@ -127,8 +134,12 @@ public final class TimestampAllocator {
         long aheadNanos = now.wallMillis() * NANOS_PER_MILLI - physicalNanos;
         if (aheadNanos <= 0) {
             meeting = false;
-            physicalNanos -= Math.min(-aheadNanos, elapsedNanos / 10);
-        } else if (meeting || aheadNanos > JUMP_MILLIS_MAX * NANOS_PER_MILLI) {
+            // A disputed time is only a lower bound.
+            if (now.source() != ClockReading.Source.DISPUTED) {
+                physicalNanos -= Math.min(-aheadNanos, elapsedNanos / 10);
+            }
+        } else if (now.source() == ClockReading.Source.LOCAL
+                && (meeting || aheadNanos > JUMP_MILLIS_MAX * NANOS_PER_MILLI)) {
             physicalNanos += Math.min(aheadNanos, elapsedNanos / 2);
         } else {
             physicalNanos += aheadNanos;

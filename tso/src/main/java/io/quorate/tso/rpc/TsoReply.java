@@ -4,6 +4,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ public sealed interface TsoReply {
     record NodesChanged(NodeOutcome outcome) implements TsoReply {}
 
     record CurrentMap(ClusterMap map) implements TsoReply {}
+
+    record History(ClockHistory history) implements TsoReply {}
 
     /// The asked node does not lead; `leader` does, as far as it knows.
     record NotLeader(@Nullable NodeId leader) implements TsoReply {}

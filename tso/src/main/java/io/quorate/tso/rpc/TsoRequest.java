@@ -27,4 +27,7 @@ public sealed interface TsoRequest {
 
     /// Answered by [TsoReply.CurrentMap].
     record ReadMap() implements TsoRequest {}
+
+    /// Answered by [TsoReply.History]. Cluster version 3.
+    record ReadClockHistory() implements TsoRequest {}
 }

@@ -9,6 +9,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.tso.api.ClusterMeta.OldLease;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
 import io.quorate.tso.nodes.NodeChange;
 import io.quorate.tso.nodes.NodeOutcome;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ public final class TsoService {
                     change.write(out);
                 }
                 case TsoRequest.ReadMap() -> out.putByte(7);
+                case TsoRequest.ReadClockHistory() -> out.putByte(20);
             }
         }
 
@@ -72,6 +74,7 @@ public final class TsoService {
                 case 5 -> new TsoRequest.ReleaseSchemaLeases(readNode(in), in.getVarLong());
                 case 6 -> new TsoRequest.ChangeNodes(NodeChange.read(in));
                 case 7 -> new TsoRequest.ReadMap();
+                case 20 -> new TsoRequest.ReadClockHistory();
                 default -> throw new CorruptBytes("no request to the oracle has kind " + kind);
             };
         }
@@ -123,6 +126,10 @@ public final class TsoService {
                     out.putString(message);
                     out.putString(hint);
                 }
+                case TsoReply.History(ClockHistory history) -> {
+                    out.putByte(20);
+                    history.write(out);
+                }
                 case TsoReply.CurrentMap(ClusterMap map) -> {
                     out.putByte(11);
                     map.write(out);
@@ -150,6 +157,7 @@ public final class TsoService {
                         new TsoReply.NodesChanged(
                                 new NodeOutcome.Refused(in.getString(), in.getString()));
                 case 11 -> new TsoReply.CurrentMap(ClusterMap.read(in));
+                case 20 -> new TsoReply.History(ClockHistory.read(in));
                 default -> throw new CorruptBytes("no reply of the oracle has kind " + kind);
             };
         }

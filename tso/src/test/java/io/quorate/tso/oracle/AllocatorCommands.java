@@ -6,6 +6,7 @@ import io.quorate.tso.oracle.TimestampAllocator.Allocation;
 /// The words of the allocator's scripts:
 ///
 /// - `wall MILLIS`, `wall +MILLIS`, `wall -MILLIS`: the wall clock jumps, nothing else passes
+/// - `source LOCAL`, `source DISPUTED`, `source MAJORITY`: where the wall time comes from
 /// - `pass MILLIS`: time passes on both clocks
 /// - `lead TERM LIMIT`, `follow TERM`, `limit TERM MILLIS`: what Raft says
 /// - `get COUNT`: asks for timestamps
@@ -15,11 +16,13 @@ final class AllocatorCommands {
     private final TimestampAllocator allocator = new TimestampAllocator();
     private long nanos;
     private long wallMillis;
+    private ClockReading.Source source = ClockReading.Source.LOCAL;
 
     String execute(String line) {
         String[] words = line.split(" ");
         switch (words[0]) {
             case "wall" -> moveWall(words[1]);
+            case "source" -> source = ClockReading.Source.valueOf(words[1]);
             case "pass" -> pass(Long.parseLong(words[1]));
             case "lead" -> allocator.lead(number(words, 1), number(words, 2), now());
             case "follow" -> allocator.follow(number(words, 1));
@@ -67,7 +70,7 @@ final class AllocatorCommands {
     }
 
     private ClockReading now() {
-        return new ClockReading(nanos, wallMillis);
+        return new ClockReading(nanos, wallMillis, source);
     }
 
     private static long number(String[] words, int index) {

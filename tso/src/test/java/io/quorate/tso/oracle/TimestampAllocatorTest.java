@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TimestampAllocatorTest {
     @ParameterizedTest
-    @ValueSource(strings = {"window", "leader-change", "clock-jumps", "logical"})
+    @ValueSource(strings = {"window", "leader-change", "clock-jumps", "logical", "outage"})
     void behavesAsWritten(String script) throws IOException {
         TextScript.run(
                 "io/quorate/tso/oracle/" + script + ".txt", new AllocatorCommands()::execute);
@@ -24,8 +24,8 @@ class TimestampAllocatorTest {
     @Test
     void refusesToLeadTwiceInOneTerm() {
         TimestampAllocator allocator = new TimestampAllocator();
-        allocator.lead(3, 0, new ClockReading(0, 1_000));
-        assertThatThrownBy(() -> allocator.lead(3, 2_500, new ClockReading(0, 1_000)))
+        allocator.lead(3, 0, reading(1_000, 1_000, 0));
+        assertThatThrownBy(() -> allocator.lead(3, 2_500, reading(1_000, 1_000, 0)))
                 .isInstanceOf(InvariantBroken.class);
     }
 
@@ -68,6 +68,9 @@ class TimestampAllocatorTest {
     }
 
     private static ClockReading reading(long realMillis, long startMillis, long wallOffset) {
-        return new ClockReading((realMillis - startMillis) * 1_000_000, realMillis + wallOffset);
+        return new ClockReading(
+                (realMillis - startMillis) * 1_000_000,
+                realMillis + wallOffset,
+                ClockReading.Source.values()[Math.floorMod(wallOffset, 3)]);
     }
 }

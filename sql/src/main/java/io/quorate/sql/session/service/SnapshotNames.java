@@ -9,6 +9,9 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.datetime.Interval;
 import io.quorate.sql.type.encoding.TypeText;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.ClockHistory;
+import io.quorate.tso.internal.ClusterClock;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,8 +50,9 @@ public final class SnapshotNames {
         return new Timestamp(Long.parseLong(parts.group(2), 16) & ~1L);
     }
 
-    /// A time stands for the start of its millisecond.
-    public static Timestamp systemTime(SystemTime time, SessionFormat format, Timestamp now) {
+    /// A time stands for the start of its millisecond. It is refused if the oracle's time was not the wall time then.
+    public static Timestamp systemTime(
+            SystemTime time, SessionFormat format, Timestamp now, Services services) {
         if (ORACLE_TIMESTAMP.matcher(time.text()).matches()) {
             long value = Long.parseLong(time.text());
             if (value > now.value()) {
@@ -57,27 +61,61 @@ public final class SnapshotNames {
             return new Timestamp(value & ~1L);
         }
         long nowMicros = (now.millis() - EPOCH_MILLIS) * MICROS_PER_MILLI;
-        long millis = Math.floorDiv(microsOf(time, format, nowMicros), MICROS_PER_MILLI);
-        if (millis > now.millis() - EPOCH_MILLIS) {
-            throw refused(time, "is in the future");
-        }
-        if (millis <= -EPOCH_MILLIS) {
+        Moment moment = momentOf(time, format, nowMicros);
+        long millis = Math.floorDiv(moment.micros(), MICROS_PER_MILLI) + EPOCH_MILLIS;
+        if (millis <= 0) {
             throw refused(time, "is before 1970");
         }
-        return Timestamp.of(millis + EPOCH_MILLIS, 0);
+        ClockHistory history = historyOf(services, now);
+        ClockHistory.Period skew = history.skewAt(millis);
+        // An interval is true as long as the oracle's offset is the same at both of its ends.
+        ClockHistory.Period origin = moment.isRelative() ? history.skewAt(now.millis()) : null;
+        if (!Objects.equals(skew, origin)) {
+            throw new QuorateException(
+                            ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "AS OF SYSTEM TIME \"%s\" cannot be mapped to a timestamp"
+                                    .formatted(time.text()))
+                    .withDetail(Objects.requireNonNullElse(skew, origin).explanation())
+                    .withHint(
+                            "Choose another time, or give a value of txid_current(). SHOW NODES has the clock offsets.")
+                    .withPosition(time.position());
+        }
+        if (millis > now.millis()) {
+            throw refused(time, "is in the future");
+        }
+        return Timestamp.of(millis, 0);
     }
 
-    private static long microsOf(SystemTime time, SessionFormat format, long nowMicros) {
+    /// Where the oracle keeps no history yet, only its present offset from this node's clock is known.
+    private static ClockHistory historyOf(Services services, Timestamp now) {
+        long wallMillis = services.env().clock().wallMillis();
+        ClusterClock clock = ClusterClock.of(services.meta());
+        if (clock == null) {
+            return ClockHistory.EMPTY;
+        }
+        ClockHistory history = clock.history();
+        return history != null
+                ? history
+                : ClockHistory.EMPTY.with(
+                        new ClockHistory.Sample(now.millis(), wallMillis, false), 0);
+    }
+
+    /// @param micros since 2000
+    private record Moment(long micros, boolean isRelative) {}
+
+    private static Moment momentOf(SystemTime time, SessionFormat format, long nowMicros) {
         try {
-            return (Long)
-                    TypeText.decode(
-                            SqlType.TIMESTAMPTZ,
-                            time.text(),
-                            format.withTransactionMicros(nowMicros));
+            return new Moment(
+                    (Long)
+                            TypeText.decode(
+                                    SqlType.TIMESTAMPTZ,
+                                    time.text(),
+                                    format.withTransactionMicros(nowMicros)),
+                    false);
         } catch (QuorateException noTime) {
             try {
                 Interval offset = (Interval) TypeText.decode(SqlType.INTERVAL, time.text(), format);
-                return DateTimeArithmetic.add(nowMicros, offset);
+                return new Moment(DateTimeArithmetic.add(nowMicros, offset), true);
             } catch (QuorateException noInterval) {
                 throw refused(time, "is neither a time nor an interval")
                         .withHint("Write it like '2030-01-31 12:00:00+00' or '-10s'.");

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster in a world of its own, as SQL clients and the backup commands see it. Its regions and pages are
 /// tiny, and it keeps old versions for a second.
-final class BackupCluster implements Gateways, AutoCloseable {
+public final class BackupCluster implements Gateways, AutoCloseable {
     private static final SplitConfig SPLITS =
             new SplitConfig(20_000, 0, 200_000_000L, 5_000_000_000L);
     private static final GarbageConfig GARBAGE = new GarbageConfig(1_000, 1_000_000_000L);
@@ -60,7 +61,7 @@ final class BackupCluster implements Gateways, AutoCloseable {
                     ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
                     ErrorCode.ADMIN_SHUTDOWN);
 
-    final SimWorld world;
+    public final SimWorld world;
     private final SimRandom random;
     private final Map<NodeId, Life> lives = new TreeMap<>();
 
@@ -70,7 +71,7 @@ final class BackupCluster implements Gateways, AutoCloseable {
     private record Life(Cluster.Node node, Env machine, QuorateSql engine) {}
 
     /// @param day by which its clocks are ahead
-    BackupCluster(long seed, int day) {
+    public BackupCluster(long seed, int day) {
         world = new SimWorld(seed);
         random = world.random("backup");
         Cluster.NODES.forEach(node -> world.machine(node).clock().jumpMillis(day * DAY_MILLIS));
@@ -100,11 +101,11 @@ final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     /// Runs the world until a client's work is done. All methods below block such a client.
-    <T> T client(Supplier<T> work) {
+    public <T> T client(Supplier<T> work) {
         return world.call(world.env(), () -> outcome(work)).get();
     }
 
-    Timestamp backup(Path directory, boolean isIncremental, Duration keepHistory) {
+    public Timestamp backup(Path directory, boolean isIncremental, Duration keepHistory) {
         try {
             return new BackupJob(context(), directory, random.nextLong())
                     .run(isIncremental, keepHistory);
@@ -122,6 +123,15 @@ final class BackupCluster implements Gateways, AutoCloseable {
         }
     }
 
+    /// As `--time` does.
+    public void restoreTo(Path directory, Instant time) {
+        try {
+            restore(directory, new RestoreJob(context(), directory).timestampOf(time));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     Timestamp now() {
         return retry(() -> on(random.nextInt(count()), life -> life.node().tso().oracle().next()));
     }
@@ -131,7 +141,7 @@ final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     /// Runs a script in a new session on any node, and returns the rows of all its statements.
-    List<String> sql(String script) {
+    public List<String> sql(String script) {
         return sql(random.nextInt(count()), QuorateSql.DATABASE, script);
     }
 
@@ -174,7 +184,7 @@ final class BackupCluster implements Gateways, AutoCloseable {
     }
 
     /// Repeats work that may fail because of faults.
-    <T> T retry(Supplier<T> work) {
+    public <T> T retry(Supplier<T> work) {
         while (true) {
             try {
                 return work.get();

@@ -7,6 +7,7 @@ import io.quorate.common.env.Tasks;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimRandom;
+import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.SeedRunner;
 import io.quorate.tso.api.Timestamp;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -271,6 +273,49 @@ class BackupSimTest {
                     target.beforeCall = () -> {};
                     target.restore(directory, times.get(1));
                     assertThat(target.sql(SUM)).containsExactly("299 0");
+                });
+    }
+
+    @Test
+    void anIncrementalBackupRefusesACorruptBase() {
+        with(
+                0,
+                source -> {
+                    source.sql(FILL);
+                    source.backup(directory, false, HOUR);
+                    source.backup(directory, true, HOUR);
+                    Path full = directory.resolve("000001-full");
+                    Path file = full.resolve(names(full).getFirst());
+                    byte[] bytes = Files.readAllBytes(file);
+                    bytes[bytes.length / 2] ^= 1;
+                    Files.write(file, bytes);
+                    assertThatThrownBy(() -> source.backup(directory, true, HOUR))
+                            .hasMessageContaining(file + " fails its checksum");
+                    assertThat(names(directory)).noneMatch(name -> name.startsWith("000003"));
+                    source.backup(directory, false, HOUR);
+                    source.backup(directory, true, HOUR);
+                });
+    }
+
+    @Test
+    void aTimeAtWhichTheClocksWereWrongIsRefused() {
+        with(
+                0,
+                source -> {
+                    source.backup(directory, false, HOUR);
+                    source.sleep(Duration.ofSeconds(10));
+                    Cluster.NODES.forEach(
+                            node -> source.world.machine(node).clock().jumpMillis(-5_000));
+                    source.sleep(Duration.ofSeconds(3));
+                    Instant time =
+                            Instant.ofEpochMilli(
+                                    source.world
+                                            .machine(Cluster.NODES.getFirst())
+                                            .clock()
+                                            .wallMillis());
+                    source.backup(directory, true, HOUR);
+                    assertThatThrownBy(() -> source.restoreTo(directory, time))
+                            .hasMessage(time + " cannot be mapped to a timestamp");
                 });
     }
 
