@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DateField.Calendar;
 import io.quorate.sql.type.datetime.DateTimes;
-import io.quorate.sql.type.datetime.Zone;
+import io.quorate.sql.type.zone.Zone;
 import java.time.LocalDate;
 import java.time.Year;
 import java.util.EnumMap;

@@ -2,8 +2,8 @@ package io.quorate.sql.pattern;
 
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
-import io.quorate.sql.type.datetime.Zone;
 import io.quorate.sql.type.datetime.Zones;
+import io.quorate.sql.type.zone.Zone;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.format.TextStyle;

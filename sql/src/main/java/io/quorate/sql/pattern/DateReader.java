@@ -4,7 +4,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DatePattern.Element;
 import io.quorate.sql.type.datetime.DateTimes;
-import io.quorate.sql.type.datetime.Zone;
+import io.quorate.sql.type.zone.Zone;
 import java.util.List;
 
 /// `to_date` and `to_timestamp`: goes through pattern and text side by side and notes the fields;

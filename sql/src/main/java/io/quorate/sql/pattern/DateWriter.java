@@ -5,7 +5,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.pattern.DatePattern.Element;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
-import io.quorate.sql.type.datetime.Zone;
+import io.quorate.sql.type.zone.Zone;
 import java.time.LocalDate;
 import java.time.Month;
 import java.time.format.TextStyle;

@@ -3,7 +3,7 @@ package io.quorate.sql.row;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimes;
-import io.quorate.sql.type.datetime.Zone;
+import io.quorate.sql.type.zone.Zone;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.quorate.sql.type;
 
-import io.quorate.sql.type.datetime.Zone;
+import io.quorate.sql.type.zone.Zone;
 import java.time.ZoneId;
 
 /// What the conversions between values and text take from the session. Immutable; a session makes

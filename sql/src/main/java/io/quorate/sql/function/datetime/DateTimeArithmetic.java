@@ -8,7 +8,7 @@ import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
 import io.quorate.sql.type.datetime.DateTimes;
 import io.quorate.sql.type.datetime.Interval;
-import io.quorate.sql.type.datetime.Zone;
+import io.quorate.sql.type.zone.Zone;
 import java.time.LocalDate;
 
 /// Operators of dates, times and intervals. Months are added first, cut to the end of the month,

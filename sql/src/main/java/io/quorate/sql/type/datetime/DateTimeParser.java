@@ -6,6 +6,8 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.datetime.DateTimeParts.Part;
 import io.quorate.sql.type.datetime.DateTimeToken.Kind;
+import io.quorate.sql.type.zone.RegionZone;
+import io.quorate.sql.type.zone.Zone;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.quorate.sql.type.datetime;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.TypeErrors;
+import io.quorate.sql.type.zone.Zone;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;

@@ -1,10 +1,13 @@
 package io.quorate.sql.type.datetime;
 
+import io.quorate.sql.type.zone.Zone;
+
 /// What a name for a time zone means.
 ///
 /// @param isAbbreviation whether it stands for an offset, so that no date is needed
 /// @param isStandard whether the clock never has summer time: `MSK` is Moscow's winter, whatever that was
 ///     in a year
+
 public record NamedZone(Zone rules, boolean isAbbreviation, boolean isStandard) {
     static NamedZone ofFullName(Zone rules) {
         return new NamedZone(rules, false, false);

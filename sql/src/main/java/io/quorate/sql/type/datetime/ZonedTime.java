@@ -1,8 +1,11 @@
 package io.quorate.sql.type.datetime;
 
+import io.quorate.sql.type.zone.Zone;
+
 /// A value of `time with time zone`: what a clock shows, and how far east of Greenwich it hangs.
 ///
 /// @param micros since midnight, 24:00 included
+
 public record ZonedTime(long micros, int offsetSeconds) implements Comparable<ZonedTime> {
     /// Of a time whose offset nobody wrote: that of the zone at this time of the day on which the
     /// transaction began.

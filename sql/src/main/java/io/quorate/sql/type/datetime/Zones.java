@@ -5,6 +5,8 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.ResourceLines;
 import io.quorate.sql.type.TypeErrors;
+import io.quorate.sql.type.zone.PosixZone;
+import io.quorate.sql.type.zone.Zone;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

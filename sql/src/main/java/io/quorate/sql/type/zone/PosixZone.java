@@ -1,4 +1,4 @@
-package io.quorate.sql.type.datetime;
+package io.quorate.sql.type.zone;
 
 import java.time.DayOfWeek;
 import java.time.LocalDate;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// summer time begins and ends. Its offsets are written west of Greenwich.
 ///
 /// `java.time` cannot stand in: a `ZoneId` needs registered rules, and those cannot name a day of the year.
-final class PosixZone implements Zone {
+public final class PosixZone implements Zone {
     private static final int NAME_LENGTH_MAX = 255;
     private static final int SECONDS_PER_HOUR = 3600;
     private static final int SECONDS_PER_DAY = 24 * SECONDS_PER_HOUR;
@@ -56,7 +56,7 @@ final class PosixZone implements Zone {
     }
 
     /// Null if the text has another form, or a number in it is out of range.
-    static @Nullable PosixZone parse(String text) {
+    public static @Nullable PosixZone parse(String text) {
         if (text.length() > NAME_LENGTH_MAX) {
             return null;
         }

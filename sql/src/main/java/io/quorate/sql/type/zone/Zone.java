@@ -1,4 +1,4 @@
-package io.quorate.sql.type.datetime;
+package io.quorate.sql.type.zone;
 
 import java.time.ZoneId;
 

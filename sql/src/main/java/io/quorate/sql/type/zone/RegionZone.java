@@ -1,4 +1,4 @@
-package io.quorate.sql.type.datetime;
+package io.quorate.sql.type.zone;
 
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -10,7 +10,8 @@ import java.time.zone.ZoneRules;
 import java.util.Locale;
 
 /// A zone whose rules the JDK has.
-record RegionZone(ZoneId id) implements Zone {
+public record RegionZone(ZoneId id) implements Zone {
+    private static final int SECONDS_PER_HOUR = 3600;
     private static final DateTimeFormatter SHORT_NAME =
             DateTimeFormatter.ofPattern("zzz", Locale.ENGLISH);
 
@@ -42,9 +43,12 @@ record RegionZone(ZoneId id) implements Zone {
         if (name.chars().allMatch(Character::isLetter) && !name.equals("Z")) {
             return name;
         }
-        StringBuilder offset = new StringBuilder();
-        DateTimeText.appendOffset(offset, offsetAt(utcSeconds));
-        return id instanceof ZoneOffset ? offset.toString() : offset.toString().replace(":", "");
+        int seconds = offsetAt(utcSeconds);
+        String offset = seconds == 0 ? "+00" : ZoneOffset.ofTotalSeconds(seconds).getId();
+        if (seconds % SECONDS_PER_HOUR == 0) {
+            return offset.substring(0, "+00".length());
+        }
+        return id instanceof ZoneOffset ? offset : offset.replace(":", "");
     }
 
     @Override
