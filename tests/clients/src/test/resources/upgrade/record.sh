@@ -6,6 +6,7 @@
 # Usage: record.sh FIXTURE_DIRECTORY PORT COMMAND...
 # COMMAND is the `quorate` launcher of a build of that release.
 # RocksDB writes the host name into SST files: run this in a container or UTS namespace.
+# A cluster refuses a backup from its future: run this under `faketime -m -f -700d`, so that tests do not depend on the date.
 set -euo pipefail
 fixture=$(realpath "$1")
 port=$2
