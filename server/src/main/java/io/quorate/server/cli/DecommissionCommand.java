@@ -86,7 +86,7 @@ final class DecommissionCommand implements Callable<Integer> {
             }
             if (state.equals("decommissioning")) {
                 show(
-                        "live".equals(row.get("liveness"))
+                        !row.getOrDefault("replicas", "").isEmpty()
                                 ? "node %d: %s replicas left, %s of them leaders"
                                         .formatted(node, row.get("replicas"), row.get("leaders"))
                                 : "node %d is down: its replicas are being rebuilt from the others"

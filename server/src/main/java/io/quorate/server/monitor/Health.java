@@ -18,6 +18,9 @@ public record Health(Level level, String headline, List<String> details) {
         long live = nodes.stream().filter(node -> node.liveness().equals("live")).count();
         List<String> details = new ArrayList<>();
         add(details, nodes, node -> node.liveness().equals("unreachable"), "not answering.");
+        for (String state : List.of("starting", "recovering", "stopping")) {
+            add(details, nodes, node -> node.liveness().equals(state), state + ".");
+        }
         add(
                 details,
                 nodes,

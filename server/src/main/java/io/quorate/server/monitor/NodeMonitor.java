@@ -6,6 +6,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.metrics.Latency;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.server.monitor.NodeLoad.Second;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.internal.LoginThrottle;
@@ -13,7 +14,6 @@ import io.quorate.txn.api.TransactionManager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMonitor implements AutoCloseable {
     private final Env env;
     private final QuorateSql sql;
-    private final Supplier<List<NodeStatus>> nodes;
+    private final Supplier<List<NodeHealth>> nodes;
     private final BooleanSupplier servesClients;
     private final CommitProbe probe;
     private final LoadHistory history;
@@ -33,7 +33,7 @@ public final class NodeMonitor implements AutoCloseable {
             Env env,
             QuorateSql sql,
             TransactionManager transactions,
-            Supplier<List<NodeStatus>> nodes,
+            Supplier<List<NodeHealth>> nodes,
             BooleanSupplier servesClients) {
         this.env = env;
         this.sql = sql;
@@ -66,21 +66,19 @@ public final class NodeMonitor implements AutoCloseable {
     /// @param seconds how much history is wanted; there are five minutes at most
     public Overview overview(int seconds) {
         String problem = whyNotReady();
-        List<NodeStatus> members =
-                nodes.get().stream().filter(status -> status.node().isMember()).toList();
+        List<NodeHealth> members =
+                nodes.get().stream().filter(health -> health.status().node().isMember()).toList();
         long newestSecond = history.newestSecond();
         Map<NodeId, NodeLoad> loads =
                 history.of(
                         members.stream()
-                                .filter(status ->
-                                        status.liveness() == NodeStatus.Liveness.LIVE
-                                                || status.node().id().equals(env.node()))
-                                .map(status -> status.node().id())
+                                .filter(health -> health.state().isAnswering())
+                                .map(health -> health.status().node().id())
                                 .toList(),
                         Math.clamp(seconds, 1, LoadHistory.SECONDS_MAX));
         List<Overview.Node> described =
                 members.stream()
-                        .map(status -> describe(status, loads.get(status.node().id())))
+                        .map(health -> describe(health, loads.get(health.status().node().id())))
                         .toList();
         int self = env.node().value();
         return new Overview(
@@ -100,23 +98,19 @@ public final class NodeMonitor implements AutoCloseable {
         return env.metrics().scrape();
     }
 
-    private static Overview.Node describe(NodeStatus status, @Nullable NodeLoad load) {
+    private static Overview.Node describe(NodeHealth health, @Nullable NodeLoad load) {
+        NodeStatus status = health.status();
         NodeRecord node = status.node();
-        // Heartbeats take seconds to notice what the unanswered call shows at once.
-        NodeStatus.Liveness liveness =
-                load == null && status.liveness() == NodeStatus.Liveness.LIVE
-                        ? NodeStatus.Liveness.UNREACHABLE
-                        : status.liveness();
-        boolean isLive = liveness == NodeStatus.Liveness.LIVE;
+        boolean answers = health.state().isAnswering();
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
                 node.zone(),
                 node.state().label(),
-                liveness.name().toLowerCase(Locale.ROOT),
-                isLive ? status.replicas() : null,
-                isLive ? status.leaders() : null,
-                isLive ? status.load() : null,
+                health.state().label(),
+                answers ? status.replicas() : null,
+                answers ? status.leaders() : null,
+                answers ? status.load() : null,
                 load == null ? null : load.connections(),
                 load == null || load.seconds().isEmpty()
                         ? null

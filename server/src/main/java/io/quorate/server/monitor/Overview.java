@@ -12,7 +12,7 @@ public record Overview(int node, Health health, List<Node> nodes, List<Point> lo
     /// A member of the cluster. The figures are null if it does not answer.
     ///
     /// @param state its membership, such as `active` or `decommissioning`
-    /// @param liveness `live`, `unreachable` or `dead`
+    /// @param liveness as in SHOW NODES
     /// @param requests region requests per second
     /// @param statements per second
     public record Node(

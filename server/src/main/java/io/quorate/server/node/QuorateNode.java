@@ -19,6 +19,7 @@ import io.quorate.raftstore.api.ClusterMap;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
 import io.quorate.region.RegionStore;
@@ -64,6 +65,8 @@ public final class QuorateNode implements AutoCloseable {
     private final int clientSocketsMax;
     private final AtomicReference<@Nullable PgServer> pgServer = new AtomicReference<>();
     private final Promise<QuorateException> expelled = new Promise<>();
+    private volatile boolean isPreparingLogins;
+    private volatile boolean hasEndedClients;
 
     /// Opens the node's data and joins the cluster of `nodes`, of which it is one. Waits for others
     /// where the cluster is new or this node is. SQL is served from [#listen] on.
@@ -172,6 +175,7 @@ public final class QuorateNode implements AutoCloseable {
                         heap.nodes(),
                         Runtime.getRuntime().availableProcessors() / heap.nodes(),
                         limits);
+        raft.reportServing(this::serving);
         raft.place(directory, placement, sql::replicaPolicy, registry::drained);
         registry.register(self);
         machine.network()
@@ -184,7 +188,7 @@ public final class QuorateNode implements AutoCloseable {
                         tso.meta()::currentNodes, GarbageConfig.STANDARD, sql.graveyard());
         monitor =
                 new NodeMonitor(
-                        env, sql, transactions, registry::status, () -> pgServer.get() != null);
+                        env, sql, transactions, registry::health, () -> pgServer.get() != null);
         directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());
     }
@@ -238,7 +242,9 @@ public final class QuorateNode implements AutoCloseable {
 
     /// Does what the first login would wait for. Throws [QuorateException] while the cluster does not answer.
     public void prepareLogins() {
+        isPreparingLogins = true;
         sql.prepareLogins();
+        isPreparingLogins = false;
     }
 
     /// False while anybody can log in as the first superuser.
@@ -317,7 +323,15 @@ public final class QuorateNode implements AutoCloseable {
         return env.tasks().start("end-clients", this::endClients);
     }
 
+    private NodeHealth.State serving() {
+        if (pgServer.get() == null) {
+            return hasEndedClients ? NodeHealth.State.STOPPING : NodeHealth.State.STARTING;
+        }
+        return isPreparingLogins ? NodeHealth.State.STARTING : NodeHealth.State.LIVE;
+    }
+
     private void endClients() {
+        hasEndedClients = true;
         PgServer server = pgServer.getAndSet(null);
         if (server != null) {
             server.close();

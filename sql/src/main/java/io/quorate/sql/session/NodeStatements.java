@@ -5,6 +5,7 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.ddl.region.TableReplicas;
 import io.quorate.sql.parse.ast.UtilityStatement;
@@ -14,7 +15,6 @@ import io.quorate.tso.api.ClusterNodes;
 import io.quorate.tso.internal.ClusterClock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ final class NodeStatements {
                     OutputColumn.computed("max_version", SqlType.INT4),
                     OutputColumn.computed("cluster_version", SqlType.INT4),
                     OutputColumn.computed("clock_offset_ms", SqlType.INT8),
-                    OutputColumn.computed("oracle_offset_ms", SqlType.INT8));
+                    OutputColumn.computed("oracle_offset_ms", SqlType.INT8),
+                    OutputColumn.computed("under_replicated", SqlType.INT4));
 
     private final ClusterMeta meta;
     private final TransactionState transactions;
@@ -43,16 +44,18 @@ final class NodeStatements {
         this.transactions = transactions;
     }
 
-    /// Asks no other node, so it also works without a majority.
+    /// Also works without a majority.
     UtilityResult show() {
         ClusterNodes membership = membership();
         long version = membership.map().version();
         ClusterClock clock = ClusterClock.of(meta);
         Map<NodeId, ClusterClock.Offsets> clocks = clock == null ? Map.of() : clock.offsets();
         List<@Nullable Object[]> rows = new ArrayList<>();
-        for (NodeStatus status : membership.status()) {
+        for (NodeHealth health : membership.health()) {
+            NodeStatus status = health.status();
             NodeRecord node = status.node();
-            boolean isLive = status.liveness() == NodeStatus.Liveness.LIVE;
+            boolean answers = health.state().isAnswering();
+            Integer underReplicated = health.underReplicated();
             ClusterClock.Offsets offsets = clocks.get(node.id());
             rows.add(
                     new @Nullable Object[] {
@@ -60,14 +63,15 @@ final class NodeStatements {
                         node.address().isEmpty() ? null : node.address(),
                         node.zone().isEmpty() ? null : node.zone(),
                         node.state().label(),
-                        node.isMember() ? status.liveness().name().toLowerCase(Locale.ROOT) : null,
-                        isLive ? (long) status.replicas() : null,
-                        isLive ? (long) status.leaders() : null,
-                        isLive ? status.load() : null,
+                        node.isMember() ? health.state().label() : null,
+                        answers ? (long) status.replicas() : null,
+                        answers ? (long) status.leaders() : null,
+                        answers ? status.load() : null,
                         (long) node.versions().newest(),
                         version,
                         offsets == null ? null : offsets.clockMillis(),
-                        offsets == null ? null : offsets.oracleMillis()
+                        offsets == null ? null : offsets.oracleMillis(),
+                        underReplicated == null ? null : underReplicated.longValue()
                     });
         }
         return new UtilityResult.Rows(rows, "SHOW");

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,7 @@ final class RollingUpgradeTest {
         GrowingCluster.command("backup", backups, "--incremental", "--url", cluster.url(3));
         GrowingCluster.command("restore", backups, "--check");
 
-        stop(2);
+        stopsVisibly(2);
         start(2, old);
         assertThat(cluster.awaitExit(2)).isEqualTo(1);
         assertThat(cluster.said(2)).contains("the cluster runs at version 3");
@@ -115,6 +116,23 @@ final class RollingUpgradeTest {
         traffic.run();
         workload.awaitWrites(50);
         NODES.forEach(this::assertNoTrouble);
+    }
+
+    /// A running statement learns why it ends, and the next look at the nodes shows that this one is gone.
+    private void stopsVisibly(int node) throws SQLException {
+        try (Client client = new Client(cluster.url(node));
+                Client observer = new Client(cluster.url(node % NODES.size() + 1))) {
+            CompletableFuture<String> running = client.begin("SELECT pg_sleep(600)");
+            Await.until(
+                    "the statement runs",
+                    () ->
+                            observer.column("SELECT query FROM pg_stat_activity", "query")
+                                    .contains("SELECT pg_sleep(600)"));
+            stop(node);
+            assertThat(observer.column("SHOW NODES", "liveness").get(node - 1))
+                    .isEqualTo("unreachable");
+            assertThat(running.join()).isEqualTo("57P01");
+        }
     }
 
     private void restart(int node, String release) throws IOException {
