@@ -10,6 +10,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Locked;
 import io.quorate.region.api.RegionRequest.PessimisticLock;
 import io.quorate.region.api.RowLock;
+import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.KeyLocks;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.MvccReader;
@@ -82,7 +83,7 @@ public final class PessimisticLockCommand implements WriteCommand {
             if (error != null) {
                 return Outcome.unchanged(Locked.refused(error));
             }
-            if (lock == null && inMemory) {
+            if (lock == null && inMemory && HeldLocks.takes(key, request.primary())) {
                 writes.hold(locks, lockFor(null, forUpdate));
             } else if (lock == null || isRaised(lock, forUpdate)) {
                 writes.changeLock(locks, lockFor(lock, forUpdate));

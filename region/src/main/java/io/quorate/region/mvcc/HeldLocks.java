@@ -19,6 +19,9 @@ public final class HeldLocks {
     /// Some megabytes. Who locks more has the log keep it.
     private static final int KEYS_MAX = 16_384;
 
+    /// Of a key and its primary key together.
+    private static final int KEY_BYTES_MAX = 1 << 10;
+
     private final Map<ByteSlice, List<LockRecord>> locks = new ConcurrentHashMap<>();
     private final LongSupplier clock;
 
@@ -41,6 +44,11 @@ public final class HeldLocks {
 
     public boolean hasRoomFor(int keys) {
         return shutUntilNanos - clock.getAsLong() <= 0 && locks.size() + keys <= KEYS_MAX;
+    }
+
+    /// Whether a lock is short enough to be kept here.
+    public static boolean takes(ByteSlice key, ByteSlice primary) {
+        return key.length() + primary.length() <= KEY_BYTES_MAX;
     }
 
     public int keyCount() {
