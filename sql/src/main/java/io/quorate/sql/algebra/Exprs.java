@@ -62,6 +62,7 @@ public final class Exprs {
             return true;
         }
         for (Expr child : expr.children()) {
+            Cancellation.step();
             if (any(child, predicate)) {
                 return true;
             }

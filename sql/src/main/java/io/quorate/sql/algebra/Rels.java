@@ -1,6 +1,8 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr.Subquery;
+import io.quorate.sql.function.Volatility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,6 +57,7 @@ public final class Rels {
 
     /// Visits it and everything in it, subqueries and lateral sides included.
     public static void walk(Rel rel, Consumer<Rel> visitor) {
+        Cancellation.step();
         visitor.accept(rel);
         rel.inputs().forEach(input -> walk(input, visitor));
         if (rel instanceof Rel.Lateral lateral) {
@@ -83,7 +86,13 @@ public final class Rels {
                     }
                     for (Expr expr : expressions(each)) {
                         // Subqueries inside are walked themselves.
-                        found[0] |= Exprs.isVolatile(expr);
+                        found[0] |=
+                                Exprs.any(
+                                        expr,
+                                        part ->
+                                                part instanceof Expr.Call call
+                                                        && call.callee().volatility()
+                                                                == Volatility.VOLATILE);
                     }
                 });
         return found[0];

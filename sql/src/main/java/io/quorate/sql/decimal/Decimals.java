@@ -1,5 +1,6 @@
 package io.quorate.sql.decimal;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -61,11 +62,10 @@ public final class Decimals {
         if (digits.length() - first - scale > INTEGER_DIGITS_MAX) {
             throw overflow();
         }
-        BigInteger unscaled = new BigInteger(digits.substring(first, first + (int) kept));
-        return fit(
-                new BigDecimal(
-                        text.startsWith("-") ? unscaled.negate() : unscaled,
-                        (int) (scale - dropped)));
+        BigDecimal value =
+                new BigDecimal(digits.substring(first, first + (int) kept))
+                        .scaleByPowerOfTen((int) (dropped - scale));
+        return fit(text.startsWith("-") ? value.negate() : value);
     }
 
     private static long exponent(String text, int from) {
@@ -78,10 +78,26 @@ public final class Decimals {
         return text.charAt(from) == '-' ? -size : size;
     }
 
+    /// A short one gets no `BigInteger`, which would triple its size.
+    ///
+    /// @param unscaled as [BigInteger#toByteArray] gives it
+    public static BigDecimal of(ByteSlice unscaled, int scale) {
+        if (unscaled.isEmpty() || unscaled.length() > Long.BYTES) {
+            return new BigDecimal(new BigInteger(unscaled.toByteArray()), scale);
+        }
+        long number = unscaled.get(0);
+        for (int i = 1; i < unscaled.length(); i++) {
+            number = number << Byte.SIZE | (unscaled.get(i) & 0xff);
+        }
+        return BigDecimal.valueOf(number, scale);
+    }
+
     /// On a 64-bit JVM with compressed references.
     public static long heapBytes(BigDecimal value) {
-        int bits = value.unscaledValue().bitLength();
-        return bits < Long.SIZE ? 40 : 96 + (bits + Long.SIZE - 1L) / Long.SIZE * Long.BYTES;
+        int digits = value.precision();
+        // Up to 18 digits are kept in a long. Beyond that, ten digits need a little more than four
+        // bytes.
+        return digits <= 18 ? 40 : 104 + digits * 5L / 12;
     }
 
     public static QuorateException overflow() {

@@ -4,8 +4,8 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
-import java.math.BigDecimal;
-import java.math.BigInteger;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.decimal.Decimals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +30,8 @@ public final class JsonBytes {
 
     /// Of what is read so far.
     private long heapBytes;
+
+    private long countedBytes;
 
     private JsonBytes(ByteReader in) {
         this.in = in;
@@ -83,45 +85,44 @@ public final class JsonBytes {
     }
 
     private Json get(int depth) {
-        long before = heapBytes;
-        Json value = uncounted(depth);
-        heapBytes = before + value.heapBytes();
-        JsonMemory.count(heapBytes);
-        return value;
-    }
-
-    private Json uncounted(int depth) {
         if (depth > JsonReader.DEPTH_MAX) {
             throw new CorruptBytes("a jsonb nested too deep");
         }
         int tag = in.getByte();
-        return switch (tag) {
-            case NULL -> Json.Null.INSTANCE;
-            case FALSE -> Json.of(false);
-            case TRUE -> Json.of(true);
-            case NUMBER -> {
-                int scale = in.getVarInt();
-                BigInteger unscaled = new BigInteger(in.getBytes().toByteArray());
-                yield Json.of(new BigDecimal(unscaled, scale));
-            }
-            case TEXT -> new Json.Text(in.getString());
-            case ARRAY -> {
-                int count = in.getCount();
-                List<Json> elements = new ArrayList<>(count);
-                for (int i = 0; i < count; i++) {
-                    elements.add(get(depth + 1));
-                }
-                yield Json.of(elements);
-            }
-            case OBJECT -> {
-                int count = in.getCount();
-                Map<String, Json> members = LinkedHashMap.newLinkedHashMap(count);
-                for (int i = 0; i < count; i++) {
-                    members.put(in.getString(), get(depth + 1));
-                }
-                yield Json.of(members);
-            }
-            default -> throw new CorruptBytes("a jsonb with the tag " + tag);
-        };
+        long before = heapBytes;
+        Json value =
+                switch (tag) {
+                    case NULL -> Json.Null.INSTANCE;
+                    case FALSE -> Json.of(false);
+                    case TRUE -> Json.of(true);
+                    case NUMBER -> {
+                        int scale = in.getVarInt();
+                        yield Json.of(Decimals.of(in.getBytes(), scale));
+                    }
+                    case TEXT -> new Json.Text(in.getString());
+                    case ARRAY -> {
+                        int count = in.getCount();
+                        List<Json> elements = new ArrayList<>(count);
+                        for (int i = 0; i < count; i++) {
+                            elements.add(get(depth + 1));
+                        }
+                        yield Json.of(elements);
+                    }
+                    case OBJECT -> {
+                        int count = in.getCount();
+                        Map<String, Json> members = LinkedHashMap.newLinkedHashMap(count);
+                        for (int i = 0; i < count; i++) {
+                            members.put(in.getString(), get(depth + 1));
+                        }
+                        yield Json.of(members);
+                    }
+                    default -> throw new CorruptBytes("a jsonb with the tag " + tag);
+                };
+        heapBytes = before + value.heapBytes();
+        if (heapBytes - countedBytes >= StatementMemory.LARGE_BYTES) {
+            JsonMemory.count(heapBytes);
+            countedBytes = heapBytes;
+        }
+        return value;
     }
 }

@@ -52,19 +52,13 @@ final class JsonReader<T> {
     private T value() {
         long before = heapBytes;
         heapBytes += VALUE_BYTES;
-        T made = uncountedValue();
+        T made = is('{') ? object() : is('[') ? array() : scalar();
         heapBytes = Math.max(heapBytes, before + builder.heapBytes(made));
         JsonMemory.count(heapBytes);
         return made;
     }
 
-    private T uncountedValue() {
-        if (is('{')) {
-            return object();
-        }
-        if (is('[')) {
-            return array();
-        }
+    private T scalar() {
         if (token == Token.PUNCTUATION || token == Token.END) {
             throw unexpected("Expected JSON value, but found ");
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 /// Makes values of `jsonb` out of a text: of equal keys the last one stays.
 public final class JsonValues implements JsonBuilder<Json> {
     /// For numbers such as `1e130000`, which are kept with all their digits.
-    private static final long EXPANDED_BYTES_MAX = 16 << 20;
+    private static final long EXPANDED_BYTES_MAX = 4 << 20;
 
     private long expandedBytes;
 

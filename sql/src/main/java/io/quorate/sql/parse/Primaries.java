@@ -13,7 +13,9 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.lex.Token;
 import io.quorate.sql.parse.lex.TokenKind;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -86,15 +88,34 @@ final class Primaries {
                         indirection(new Compound.ScalarQuery(query, position)));
     }
 
-    /// A query in its brackets, or an expression or row in them with what is reached from it.
+    /// A query in its brackets, or an expression or row in them with what is reached from it. Brackets that open together
+    /// are read without recursion: query builders add a pair for each condition.
     private Node brackets() {
-        Token open = tokens.expect("(");
+        Deque<Token> opened = new ArrayDeque<>();
+        opened.push(tokens.expect("("));
+        if (!grammar.queries.atBracketedStart()) {
+            while (tokens.at("(") && opened.size() < Tokens.DEPTH_MAX) {
+                opened.push(tokens.next());
+            }
+            if (tokens.at("(")) {
+                throw tokens.tooDeep();
+            }
+        }
         Node inner = queryOrExpression();
         if (inner instanceof Query) {
             tokens.expect(")");
             return inner;
         }
-        List<Expression> elements = grammar.expressions.listFrom((Expression) inner);
+        Expression closed = closed((Expression) inner, opened.pop());
+        while (!opened.isEmpty()) {
+            closed = closed(grammar.expressions.continued(closed), opened.pop());
+        }
+        return closed;
+    }
+
+    /// The rest of an expression or row in brackets, whose first element has been read.
+    private Expression closed(Expression first, Token open) {
+        List<Expression> elements = grammar.expressions.listFrom(first);
         tokens.expect(")");
         return elements.size() == 1
                 ? indirection(elements.getFirst())

@@ -312,7 +312,7 @@ final class Tokens {
         }
     }
 
-    private QuorateException tooDeep() {
+    QuorateException tooDeep() {
         return new QuorateException(ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
                 .withDetail("The statement nests its expressions or queries too deeply.")
                 .withPosition(position());

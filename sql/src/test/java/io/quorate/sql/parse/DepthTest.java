@@ -70,6 +70,13 @@ class DepthTest {
     }
 
     @Test
+    void conditionsThatAreEachWrappedInBracketsNeedNoStack() {
+        String sql = "(".repeat(3_000) + "a = 0" + " or a = 1)".repeat(3_000);
+        onSmallStack(() ->
+                assertThat(((Condition.Or) Parser.parseExpression(sql)).operands()).hasSize(3_001));
+    }
+
+    @Test
     void aHundredThousandItemsInAListAreFine() {
         String sql = "a in (1" + ", 1".repeat(99_999) + ")";
         Expression parsed = Parser.parseExpression(sql);

@@ -1,6 +1,7 @@
 package io.quorate.sql.bind.scope;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.AggregateCall;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.PendingWindow;
@@ -20,6 +21,7 @@ public final class Windowing {
     private record Sharing(
             List<Expr> partition, List<AggregateCall.Order> order, List<WindowCall> calls) {
         boolean takes(PendingWindow window) {
+            Cancellation.step();
             return partition.equals(window.partition()) && order.equals(window.order());
         }
     }

@@ -147,7 +147,7 @@ public final class ConstraintChecks {
     public void entered(
             PlanNode.ChangedTable table, IndexDescriptor index, @Nullable Object[] row) {
         if (hasAll(row, table.rows().table().positionsOf(index))) {
-            queue(new Distinct(table, index, row));
+            queue(new Distinct(table, index, only(row, table.rows().table().positionsOf(index))));
         }
     }
 
@@ -160,7 +160,7 @@ public final class ConstraintChecks {
     public void deleted(PlanNode.ChangedTable table, @Nullable Object[] row) {
         for (TableKeys.Dependent dependent : table.keys().dependents()) {
             if (hasAll(row, dependent.referenced())) {
-                queue(new Gone(table, dependent, row, null));
+                queue(new Gone(table, dependent, only(row, dependent.referenced()), null));
             }
         }
     }
@@ -184,7 +184,12 @@ public final class ConstraintChecks {
             if (hasAll(oldRow, dependent.referenced())
                     && (differ(descriptor, oldRow, newRow, dependent.referenced())
                             || differInForm(descriptor, oldRow, newRow, dependent.referenced()))) {
-                queue(new Gone(table, dependent, oldRow, newRow));
+                queue(
+                        new Gone(
+                                table,
+                                dependent,
+                                only(oldRow, dependent.referenced()),
+                                only(newRow, dependent.referenced())));
             }
         }
     }
@@ -210,11 +215,20 @@ public final class ConstraintChecks {
             nulls += row[position] == null ? 1 : 0;
         }
         if (nulls == 0 || (reference.key().full() && nulls < reference.positions().length)) {
-            queue(new Referring(table, reference, rowKey, row));
+            queue(new Referring(table, reference, rowKey, only(row, reference.positions())));
             if (referringKeys != null) {
                 referringKeys.add(rowKey);
             }
         }
+    }
+
+    /// The row with NULL in the other columns, which a check does not read and which may be wide.
+    private static @Nullable Object[] only(@Nullable Object[] row, int[] positions) {
+        @Nullable Object[] kept = new Object[row.length];
+        for (int position : positions) {
+            kept[position] = row[position];
+        }
+        return kept;
     }
 
     private static boolean hasAll(@Nullable Object[] row, int[] positions) {

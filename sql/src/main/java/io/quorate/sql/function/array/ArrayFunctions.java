@@ -6,6 +6,7 @@ import static io.quorate.sql.function.registry.Args.longAt;
 import static io.quorate.sql.function.registry.Args.textAt;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.StatementMemory;
@@ -13,6 +14,7 @@ import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.registry.Args;
 import io.quorate.sql.function.registry.FunctionErrors;
 import io.quorate.sql.function.registry.Registry;
+import io.quorate.sql.function.text.TextSearch;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.ValueSize;
@@ -326,6 +328,7 @@ public final class ArrayFunctions {
 
     /// Null is found among nulls here.
     private static int indexOf(SqlArray array, @Nullable Object value, int from) {
+        Cancellation.step();
         for (int i = from; i < array.size(); i++) {
             if (same(array.elementType(), array.get(i), value)) {
                 return i;
@@ -460,6 +463,6 @@ public final class ArrayFunctions {
     }
 
     private static int indexOf(String text, String part, int from) {
-        return part.isEmpty() ? -1 : text.indexOf(part, from);
+        return part.isEmpty() ? -1 : TextSearch.indexOf(text, part, from);
     }
 }

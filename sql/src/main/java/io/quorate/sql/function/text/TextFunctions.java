@@ -205,7 +205,7 @@ public final class TextFunctions {
     }
 
     private static long position(String text, String part) {
-        int index = text.indexOf(part);
+        int index = TextSearch.indexOf(text, part, 0);
         return index < 0 ? 0 : text.codePointCount(0, index) + 1;
     }
 
@@ -233,8 +233,8 @@ public final class TextFunctions {
         int wanted = position;
         if (position < 0) {
             int fields = 1;
-            for (int at = text.indexOf(delimiter); at >= 0; fields++) {
-                at = text.indexOf(delimiter, at + delimiter.length());
+            for (int at = TextSearch.indexOf(text, delimiter, 0); at >= 0; fields++) {
+                at = TextSearch.indexOf(text, delimiter, at + delimiter.length());
             }
             wanted = fields + position + 1;
             if (wanted < 1) {
@@ -243,7 +243,7 @@ public final class TextFunctions {
         }
         int start = 0;
         for (int field = 1; ; field++) {
-            int end = text.indexOf(delimiter, start);
+            int end = TextSearch.indexOf(text, delimiter, start);
             if (field == wanted) {
                 return end < 0 ? text.substring(start) : text.substring(start, end);
             }
@@ -273,6 +273,7 @@ public final class TextFunctions {
         StringBuilder out = new StringBuilder(text.length());
         text.codePoints()
                 .forEach(c -> {
+                    TextSearch.beforeWalk(from);
                     int at = 0;
                     while (at < source.length && source[at] != c) {
                         at++;
@@ -297,13 +298,13 @@ public final class TextFunctions {
     }
 
     private static String replace(String text, String old, String replacement) {
-        int found = old.isEmpty() ? -1 : text.indexOf(old);
+        int found = old.isEmpty() ? -1 : TextSearch.indexOf(text, old, 0);
         if (found < 0) {
             return text;
         }
         StringBuilder out = new StringBuilder();
         int end = 0;
-        for (; found >= 0; found = text.indexOf(old, end)) {
+        for (; found >= 0; found = TextSearch.indexOf(text, old, end)) {
             out.append(text, end, found).append(replacement);
             ValueSize.check(out.length());
             end = found + old.length();

@@ -91,9 +91,11 @@ public final class TextShapes {
         int start = 0;
         int end = text.length();
         while (left && start < end && characters.indexOf(text.codePointAt(start)) >= 0) {
+            TextSearch.beforeWalk(characters);
             start += Character.charCount(text.codePointAt(start));
         }
         while (right && start < end && characters.indexOf(text.codePointBefore(end)) >= 0) {
+            TextSearch.beforeWalk(characters);
             end -= Character.charCount(text.codePointBefore(end));
         }
         return text.substring(start, end);

@@ -5,13 +5,13 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.RangeTypes;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.sql.type.numeric.NumberText;
 import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.RangeBound;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// Ranges as text: `[1,5)`, `(,"a b"]`, `empty`; sets of them: `{[1,2),[5,)}`.
 final class RangeText {
@@ -139,6 +139,8 @@ final class RangeText {
         }
         while (more) {
             ranges.add(member(RangeTypes.elementOf(type)));
+            // A range is an element with two bounds.
+            ValueSize.checkElements(3L * ranges.size());
             skipBlanks();
             char after = nextOfSet();
             if (after != ',' && after != '}') {
@@ -178,7 +180,7 @@ final class RangeText {
     }
 
     private boolean atEmpty() {
-        return text.toLowerCase(Locale.ROOT).startsWith(EMPTY, position);
+        return text.regionMatches(true, position, EMPTY, 0, EMPTY.length());
     }
 
     /// The next character, or 0 at the end.

@@ -5,6 +5,8 @@ import io.quorate.common.codec.ByteReader;
 import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.json.Json;
 import io.quorate.sql.json.JsonBytes;
 import io.quorate.sql.json.path.JsonPath;
@@ -22,7 +24,6 @@ import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.ValueForms;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -205,8 +206,7 @@ public final class ValueEncoding {
             case NUMERIC_NEGATIVE_INFINITY -> Numeric.NEGATIVE_INFINITY;
             case NUMERIC_FINITE -> {
                 int scale = reader.getVarInt();
-                BigInteger unscaled = new BigInteger(reader.getBytes().toByteArray());
-                yield Numeric.of(new BigDecimal(unscaled, scale));
+                yield Numeric.of(Decimals.of(reader.getBytes(), scale));
             }
             default -> throw new CorruptBytes("a numeric starts with " + kind);
         };
@@ -246,10 +246,14 @@ public final class ValueEncoding {
         }
         @Nullable Object[] elements = new Object[size];
         long bytes = 0;
+        long countedBytes = 0;
         for (int i = 0; i < size; i++) {
             elements[i] = reader.getBoolean() ? decode(elementType, reader.getBytes()) : null;
             bytes += ValueSize.ofElement(elements[i]);
-            ValueSize.count(bytes);
+            if (bytes - countedBytes >= StatementMemory.LARGE_BYTES) {
+                ValueSize.count(bytes);
+                countedBytes = bytes;
+            }
         }
         return new SqlArray(elementType, lengths, lows, elements);
     }

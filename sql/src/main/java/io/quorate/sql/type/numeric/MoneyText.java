@@ -2,6 +2,7 @@ package io.quorate.sql.type.numeric;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.decimal.Decimals;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeErrors;
 import java.math.BigDecimal;
@@ -33,7 +34,7 @@ public final class MoneyText {
                 amount.group("minus") != null
                         || amount.group("second") != null
                         || amount.group("last") != null;
-        BigDecimal value = new BigDecimal("0" + whole + "." + cents + "0");
+        BigDecimal value = Decimals.parse("0" + whole + "." + cents + "0");
         try {
             return (negative ? value.negate() : value)
                     .movePointRight(2)
