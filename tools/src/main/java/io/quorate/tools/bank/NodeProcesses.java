@@ -198,6 +198,7 @@ public final class NodeProcesses implements BankCluster {
         command.addAll(
                 List.of(
                         HEAP,
+                        "-Xss8m",
                         "-XX:+UseSerialGC",
                         "--add-opens=java.base/java.lang=ALL-UNNAMED",
                         "--enable-native-access=ALL-UNNAMED",

@@ -318,14 +318,10 @@ final class ClientLimitsTest {
                 "write memory");
         ok(
                 client.query(
-                        "CREATE TABLE child (id int PRIMARY KEY REFERENCES t DEFERRABLE INITIALLY DEFERRED, v int[])"));
+                        "CREATE TABLE child (k text REFERENCES keys DEFERRABLE INITIALLY DEFERRED)"));
         ok(client.query("BEGIN"));
         fill(
-                i ->
-                        client.query(
-                                "INSERT INTO child VALUES ("
-                                        + i
-                                        + ", array_fill(1000, ARRAY[100000]))"),
+                i -> client.query("INSERT INTO child VALUES (" + i + " || repeat('x', 2000000))"),
                 "5",
                 "deferred constraint checks");
         ok(client.query("ROLLBACK"));

@@ -14,8 +14,14 @@ final class LargeStatements {
     /// @param mayBeInvalid whether a data exception (class 22) is a fair answer
     record Statement(String name, String sql, boolean mayBeInvalid) {}
 
-    /// @param template makes a value of about `$n` bytes of text that differs with the integer `$i`
-    record Kind(String name, String type, String template) {
+    /// @param template makes a value of about `$n` stored bytes that differs with the integer `$i`
+    /// @param expansion about how many times as much it takes on the heap
+    record Kind(String type, String template, int expansion) {
+        /// For values that the node can hold a few of.
+        int bytesMax() {
+            return Math.min(12_000_000, 50_000_000 / expansion);
+        }
+
         String of(String seed, int bytes) {
             return "(" + template.replace("$i", seed).replace("$n", "" + bytes) + ")";
         }
@@ -23,22 +29,19 @@ final class LargeStatements {
 
     static final List<Kind> KINDS =
             List.of(
-                    new Kind("text", "text", "$i || repeat('xxxxxxxxxx', $n / 10)"),
-                    new Kind("quoted", "text", "$i || repeat(E'€\"\\\\\\x01 ,12', $n / 10)"),
-                    new Kind("bytea", "bytea", "($i || repeat('xxxxxxxxxx', $n / 10))::bytea"),
-                    new Kind("ints", "int[]", "array_fill(1000 + $i, ARRAY[$n / 8])"),
+                    new Kind("text", "$i || repeat('xxxxxxxxxx', $n / 10)", 1),
+                    new Kind("jsonb", "('[' || repeat('1,', $n / 4) || $i || ']')::jsonb", 15),
+                    new Kind("int[]", "array_fill(1000 + $i, ARRAY[$n / 4])", 7),
                     new Kind(
-                            "texts",
-                            "text[]",
-                            "array_fill(repeat('x', 1000) || $i, ARRAY[$n / 1000])"),
-                    new Kind(
-                            "numbers",
                             "jsonb",
-                            "('[' || repeat('100,', $n / 4) || $i || ']')::jsonb"),
-                    new Kind(
-                            "objects",
-                            "jsonb",
-                            "('{\"a\":[' || repeat('{\"id\":1,\"tags\":[\"b\"]},', $n / 40) || $i || ']}')::jsonb"));
+                            "('{\"a\":[' || repeat('{\"id\":1,\"tags\":[\"b\"]},', $n / 25) || $i || ']}')::jsonb",
+                            20),
+                    new Kind("text", "$i || repeat(E'€\"\\\\\\x01 ,12', $n / 10)", 1),
+                    new Kind("bytea", "($i || repeat('xxxxxxxxxx', $n / 10))::bytea", 1),
+                    new Kind("text[]", "array_fill(repeat('x', 1000) || $i, ARRAY[$n / 1000])", 1));
+
+    /// Rows of this size together do not fit the heap.
+    static final int TOO_MANY_BYTES = 550_000_000;
 
     /// Queries over `$r`, whose rows have a key `id`, a copy `k` of it, and a large value `v`.
     private static final List<String> QUERIES =
@@ -232,13 +235,14 @@ final class LargeStatements {
         List<Statement> statements = new ArrayList<>();
         for (String query : QUERIES) {
             Kind kind = pick(KINDS);
-            int bytes = between(100_000, 12_000_000);
+            int bytes = between(kind.bytesMax() / 20, kind.bytesMax());
             String rows =
                     "(SELECT i AS id, i AS k, %s AS v FROM generate_series(1, %d) i)"
-                            .formatted(kind.of("i", bytes), 700_000_000 / bytes);
+                            .formatted(
+                                    kind.of("i", bytes), TOO_MANY_BYTES / kind.expansion() / bytes);
             String sql =
                     "SET LOCAL work_mem = '"
-                            + pick(List.of("1MB", "64MB"))
+                            + pick(List.of("4MB", "64MB"))
                             + "'; "
                             + query.replace("$r", rows);
             statements.add(new Statement(sql, sql, false));

@@ -101,13 +101,9 @@ final class LargeValuesTest {
     void storedRows(long seed) throws IOException {
         Kind kind =
                 LargeStatements.KINDS.get(Math.floorMod(seed - 1, LargeStatements.KINDS.size()));
-        boolean expands = kind.type().equals("jsonb") || kind.type().equals("int[]");
-        int rowBytes =
-                new LargeStatements(seed).between(1_000_000, expands ? 3_000_000 : 12_000_000);
-        createWide(
-                kind,
-                rowBytes,
-                (FULL ? expands ? 100_000_000 : 500_000_000 : 30_000_000) / rowBytes);
+        int rowBytes = new LargeStatements(seed).between(kind.bytesMax() / 4, kind.bytesMax());
+        int tableBytes = LargeStatements.TOO_MANY_BYTES / kind.expansion() / (FULL ? 1 : 10);
+        createWide(kind, rowBytes, tableBytes / rowBytes);
         survive(seed, statements -> statements.overTable("wide"));
     }
 
@@ -143,7 +139,7 @@ final class LargeValuesTest {
         expect(
                 "SET LOCAL work_mem = '4MB'; SELECT jsonb_agg("
                         + document
-                        + ") FROM generate_series(1, 60) i",
+                        + ") FROM generate_series(1, 20) i",
                 "53200 .*");
     }
 
