@@ -75,6 +75,7 @@ class StoredQueryTest {
                     List.of(
                             "SELECT ROW(t.*)::text AS flat, ROW(t)::text AS nested, ROW(((3, 4)::t).*)::text AS cast_row FROM t",
                             "SELECT v.* FROM t, LATERAL (VALUES (t.*, 5)) v",
+                            "SELECT array_append(ARRAY[t], ROW(7, 8))::text AS e, (ARRAY[t] || ROW(9, 9))::text AS f FROM t",
                             "SELECT to_json(c)::text, (c).* FROM t c (x)",
                             "SELECT (r).b, (s).* FROM (SELECT t AS r, ROW(b, a) AS s FROM t) q",
                             "SELECT (ARRAY[t])[1].b, pg_typeof(ARRAY[t]::t[]) IS NULL AS missing FROM t",

@@ -55,13 +55,19 @@ final class CallBinder {
         WrittenArguments written = written(call, arguments);
         requireExtension(call, written);
         ResolvedRoutine routine =
-                Errors.at(
-                        position,
-                        () ->
+                coercer.resolved(
+                        written.types(),
+                        types ->
                                 expressions
                                         .binding()
                                         .functions()
-                                        .resolve(call.name().last(), written));
+                                        .resolve(
+                                                call.name().last(),
+                                                new WrittenArguments(
+                                                        types,
+                                                        written.names(),
+                                                        written.variadic())),
+                        position);
         List<Expr> coerced =
                 routine instanceof ResolvedRoutine.TypeConversion
                         ? arguments

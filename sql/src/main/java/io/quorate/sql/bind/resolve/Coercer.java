@@ -15,6 +15,7 @@ import io.quorate.sql.type.cast.Casts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Brings expressions to types.
@@ -239,6 +240,26 @@ public final class Coercer {
         return common != null
                 ? common
                 : CommonType.selectOrNull(types.stream().map(this::withoutRowType).toList());
+    }
+
+    /// Resolves a function or operator. If none takes the arguments, tables' rows count as anonymous records,
+    /// as they did in older releases and still must in their views.
+    public <T> T resolved(
+            List<SqlType> arguments, Function<List<SqlType>, T> resolution, int position) {
+        try {
+            return Errors.at(position, () -> resolution.apply(arguments));
+        } catch (QuorateException error) {
+            List<SqlType> anonymous = arguments.stream().map(this::withoutRowType).toList();
+            if (error.code() != ErrorCode.UNDEFINED_FUNCTION || anonymous.equals(arguments)) {
+                throw error;
+            }
+            try {
+                return resolution.apply(anonymous);
+            } catch (QuorateException again) {
+                // The first one names the types that were written.
+                throw error;
+            }
+        }
     }
 
     private SqlType withoutRowType(SqlType type) {

@@ -51,8 +51,11 @@ public final class OperatorBinder {
     }
 
     public ResolvedOperator resolve(String symbol, SqlType left, SqlType right, int position) {
-        return Errors.at(
-                position, () -> binding.functions().operators().resolve(symbol, left, right));
+        return coercer.resolved(
+                List.of(left, right),
+                types ->
+                        binding.functions().operators().resolve(symbol, types.get(0), types.get(1)),
+                position);
     }
 
     /// The way from a type to what an operator wants; null where there is nothing to do.

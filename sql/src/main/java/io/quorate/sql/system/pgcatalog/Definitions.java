@@ -1,5 +1,6 @@
 package io.quorate.sql.system.pgcatalog;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.bind.scope.BindContext;
@@ -11,7 +12,6 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor.Action;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.RelationColumn;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -26,13 +26,9 @@ import io.quorate.sql.stored.Deparser;
 import io.quorate.sql.stored.Sources;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.OfTable;
 import io.quorate.sql.type.SessionFormat;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -122,31 +118,22 @@ public record Definitions(CatalogNames names, SessionFormat format, Binder binde
                                         && view.columns().stream()
                                                 .anyMatch(column ->
                                                         column.type().sameTypeAs(type.type())));
-        if (!possible || !isReadable(view.query())) {
-            return Collections.nCopies(view.columns().size(), 0L);
-        }
-        return stored().query(view.query()).columns().stream()
-                .map(column -> column.declared().domain())
-                .toList();
-    }
-
-    /// Not so unbound text, and a temporary view whose sources another session has dropped.
-    private boolean isReadable(StoredQuery query) {
-        Deque<StoredQuery> open = new ArrayDeque<>(List.of(query));
-        Set<Long> seen = new HashSet<>();
-        while (!open.isEmpty()) {
-            StoredQuery next = open.remove();
-            if (!next.isBound() || !Sources.exist(next, names.schema())) {
-                return false;
+        List<Long> none = Collections.nCopies(view.columns().size(), 0L);
+        try {
+            return possible
+                    ? stored().query(view.query()).columns().stream()
+                            .map(column -> column.declared().domain())
+                            .toList()
+                    : none;
+        } catch (QuorateException error) {
+            // A view that does not bind, such as a temporary one whose table is gone, fails for its
+            // readers and
+            // is listed with its base types. A cancel or a lack of memory is no fault of the view.
+            if (error.code().sqlState().startsWith("5")) {
+                throw error;
             }
-            for (StoredQuery.Source source : next.sources()) {
-                ViewDescriptor view = names.schema().objects().views().get(source.oid());
-                if (view != null && seen.add(view.oid())) {
-                    open.add(view.query());
-                }
-            }
+            return none;
         }
-        return true;
     }
 
     /// The rule that makes a view, which has the view's oid.
