@@ -254,7 +254,8 @@ final class PercolatorTransaction implements Transaction {
             return false;
         }
         if (buffer.get(key) == null) {
-            List<@Nullable ByteSlice> newest = SnapshotReader.newest(services.calls(), key);
+            List<@Nullable ByteSlice> newest =
+                    SnapshotReader.newest(services.calls(), key, services.oracle().lastSeen());
             if (newest == null) {
                 return false;
             }
@@ -532,8 +533,11 @@ final class PercolatorTransaction implements Transaction {
                     ? null
                     : lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
         }
-        // Any timestamp will do: the lock is raised to the version that it finds.
-        Timestamp least = read == null ? start() : read;
+        // The lock is raised to the version that it finds. No commit appears below it afterwards,
+        // so it
+        // must not be older than the statement's table locks.
+        Timestamp least =
+                read == null ? Timestamp.max(start(), services.oracle().lastSeen()) : read;
         ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
         keysRead.increment();
         HeldLock held = locks.held(key);

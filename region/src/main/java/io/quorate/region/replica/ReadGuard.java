@@ -3,6 +3,7 @@ package io.quorate.region.replica;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.NewestRead;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,15 +73,13 @@ final class ReadGuard {
         }
 
         private boolean mayHideFrom(Timestamp read) {
-            return commit == 0 || commit <= read.value();
+            return commit == 0 || commit <= NewestRead.fenceOf(read).value();
         }
     }
 
-    /// Someone reads at this timestamp. A reader of the newest versions, whatever they are, has none.
+    /// Someone reads at this timestamp, which may be a [NewestRead].
     void read(Timestamp timestamp) {
-        if (!timestamp.equals(Timestamp.MAX)) {
-            newestRead.accumulateAndGet(timestamp.value(), Math::max);
-        }
+        newestRead.accumulateAndGet(NewestRead.fenceOf(timestamp).value(), Math::max);
     }
 
     Timestamp newestRead() {

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,9 @@ public final class ClusterLocks {
     private final Part advisory;
     private final Map<Integer, SessionLocks> sessions = new ConcurrentSkipListMap<>();
 
+    /// The grants that came before the node's last timestamp.
+    private final AtomicLong fencedGrants = new AtomicLong();
+
     private record Part(LockHost host, LockClient client) {}
 
     public ClusterLocks(Env env, ClusterMeta meta, TimestampOracle oracle, WaitGraph waitGraph) {
@@ -72,6 +76,15 @@ public final class ClusterLocks {
         return new Part(
                 new LockHost(space, env.clock(), authority, node -> wake(node, space)),
                 new LockClient(env, space, this::send));
+    }
+
+    /// Makes sure that the last timestamp this node has seen is after the leases of all who held its locks before.
+    void fence() {
+        long grants = tables.client().grants() + advisory.client().grants();
+        if (grants > fencedGrants.get()) {
+            oracle.next();
+            fencedGrants.accumulateAndGet(grants, Math::max);
+        }
     }
 
     public void start() {

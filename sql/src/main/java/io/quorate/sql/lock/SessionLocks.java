@@ -162,6 +162,12 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         unlockAll(hold -> hold.claim.tag().space() == LockSpace.ADVISORY);
     }
 
+    /// Before a read that draws no timestamp. An earlier holder of the session's locks may have a commit on the wire, which
+    /// only a read at a later timestamp shuts out.
+    public void fence() {
+        cluster.fence();
+    }
+
     /// How many requests went to the host. Only such a request can have waited for a schema change.
     public long waits() {
         return waits;

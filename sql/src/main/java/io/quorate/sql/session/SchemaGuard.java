@@ -130,6 +130,7 @@ final class SchemaGuard {
         if (pin != null) {
             pin.requireValidIn(now, _ -> false);
         }
+        transactions.locks().fence();
         return now;
     }
 
@@ -204,7 +205,9 @@ final class SchemaGuard {
     private Catalog atSnapshot(
             List<TableDescriptor> read, List<TableDescriptor> written, Transaction transaction) {
         // A write by primary key may need no timestamp, and its pin is checked at the commit.
-        if (!written.containsAll(read)) {
+        if (written.containsAll(read)) {
+            transactions.locks().fence();
+        } else {
             transaction.readTimestamp();
         }
         Catalog now = schemas.catalog();

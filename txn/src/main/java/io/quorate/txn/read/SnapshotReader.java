@@ -18,6 +18,7 @@ import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.NewestRead;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.call.Backoff;
@@ -103,7 +104,13 @@ public final class SnapshotReader {
     }
 
     /// The newest committed value of a key, as a list of one; null if a lock is in the way or its region changed.
-    public static @Nullable List<@Nullable ByteSlice> newest(RegionCalls calls, ByteSlice key) {
+    ///
+    /// @param seen no commit at or below it appears afterwards
+    public static @Nullable List<@Nullable ByteSlice> newest(
+            RegionCalls calls, ByteSlice key, Timestamp seen) {
+        if (calls.env().clusterVersion() < NewestRead.CLUSTER_VERSION) {
+            return null;
+        }
         SendResult sent =
                 calls.send(
                         key,
@@ -113,7 +120,7 @@ public final class SnapshotReader {
                                         header,
                                         List.of(key),
                                         Integer.MAX_VALUE,
-                                        Timestamp.MAX,
+                                        NewestRead.after(seen),
                                         List.of(),
                                         List.of()));
         return switch (sent) {

@@ -158,6 +158,11 @@ public final class LockClient {
         flush();
     }
 
+    /// Grows before a lock is granted that another node may have held.
+    public long grants() {
+        return claims.grants();
+    }
+
     public List<LockListing.Lock> list() {
         return claims.list();
     }

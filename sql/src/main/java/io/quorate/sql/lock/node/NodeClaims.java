@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,9 @@ final class NodeClaims {
     private long changes;
 
     private long reported;
+
+    /// Counts the host's answers that may have passed a lock on to this node. Read without `lock`.
+    private final AtomicLong grants = new AtomicLong();
 
     /// A report in flight.
     record Report(LockSync sync, long changes, long sentNanos) {}
@@ -143,6 +147,10 @@ final class NodeClaims {
 
     boolean isReported(long change) {
         return get(() -> reported >= change);
+    }
+
+    long grants() {
+        return grants.get();
     }
 
     boolean hasLease() {
@@ -267,6 +275,9 @@ final class NodeClaims {
         current.trustedUntilNanos = report.sentNanos() + space.trustedNanos();
         reported = Math.max(reported, report.changes());
         Marks newMarks = renewed.marks();
+        if (newMarks != null || !renewed.decisions().isEmpty()) {
+            grants.incrementAndGet();
+        }
         if (newMarks != null) {
             adopt(newMarks);
         }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.sim.LinkQuality;
 import io.quorate.tso.oracle.TimestampAllocator;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +99,46 @@ class PointQueryTest {
         reader.run("UPDATE u SET v = 1 WHERE id = 1; COMMIT");
         writer.run("ADMIN CHECK TABLE u");
         assertThat(writer.query("SELECT id FROM u WHERE v = 1")).isEqualTo("1");
+    }
+
+    /// The commit is on the wire when its node freezes, and arrives around the time when its lock passes on.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT id FROM late WHERE id = %d",
+                "DELETE FROM late WHERE id = %d RETURNING id"
+            })
+    void aDelayedCommitChangesNothingUnderTheNextLock(String look) {
+        writer.run("CREATE TABLE late (id int PRIMARY KEY); ALTER TABLE late SPLIT AT (0)");
+        NodeId frozen = new NodeId(node(2));
+        for (int id = 1; id <= 12; id++) {
+            reader.run("INSERT INTO late VALUES (" + (100 + id) + ")");
+            long lateNanos = Duration.ofMillis(2_520 + 10L * id).toNanos();
+            long drawn = cluster.metric(oracle, TIMESTAMPS);
+            Promise<String> insert = reader.start("INSERT INTO late VALUES (" + id + ")");
+            cluster.world.runUntil(
+                    () -> cluster.metric(oracle, TIMESTAMPS) > drawn, Duration.ofSeconds(1));
+            for (int other : List.of(oracle, node(1))) {
+                cluster.world
+                        .network()
+                        .quality(
+                                frozen,
+                                new NodeId(other),
+                                new LinkQuality(lateNanos, lateNanos, 0, 0, 0, 0));
+            }
+            cluster.world.runFor(Duration.ofMillis(20));
+            cluster.machine(node(2)).pause();
+            cluster.world.network().heal();
+
+            writer.run("BEGIN; TABLE t; LOCK late IN EXCLUSIVE MODE");
+            String first = writer.query(look.formatted(id));
+            cluster.world.runFor(Duration.ofSeconds(2));
+            assertThat(writer.query(look.formatted(id))).as("try %d", id).isIn(first, "");
+            writer.run("COMMIT");
+            cluster.machine(node(2)).resume();
+            cluster.within(Duration.ofSeconds(30), insert);
+            cluster.world.runFor(Duration.ofMillis(130L * id));
+        }
     }
 
     /// The reader's node still reaches the row, and by its own clock its schema lease has seconds left.
