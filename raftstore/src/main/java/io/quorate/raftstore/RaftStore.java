@@ -24,6 +24,7 @@ import io.quorate.raftstore.driver.RaftLoop;
 import io.quorate.raftstore.driver.Replica;
 import io.quorate.raftstore.driver.StoreMetrics;
 import io.quorate.raftstore.driver.WriteTask;
+import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.raftstore.liveness.LivenessLoop;
 import io.quorate.raftstore.liveness.Probe;
@@ -66,6 +67,7 @@ public final class RaftStore implements Closeable {
     private final Env env;
     private final RaftStoreConfig config;
     private final RaftLog log;
+    private final DiskReserve reserve;
     private final LogWriter writer;
     private final Tasks.Task writerTask;
     private final List<RaftLoop> loops = new ArrayList<>();
@@ -97,6 +99,7 @@ public final class RaftStore implements Closeable {
                                 config.segmentBytes(),
                                 config.extentBytes(),
                                 config.faults().skipLogSync()));
+        this.reserve = new DiskReserve(env, log::isFull, log::writtenBytes, this::roomChanged);
         this.files = new SnapshotFiles(env.disk());
         cleanSnapshots();
         this.sender = new SnapshotSender(env, config.snapshots());
@@ -118,7 +121,7 @@ public final class RaftStore implements Closeable {
                         config.snapshots(),
                         sender,
                         files,
-                        log::isFull,
+                        reserve,
                         (long) config.tickMillis() * RaftLoop.TICKS_PER_LOOK_AT_LOG,
                         changes,
                         requests);
@@ -406,6 +409,25 @@ public final class RaftStore implements Closeable {
         }
     }
 
+    /// The state of this store's disk. Whoever runs the storage engine updates it.
+    public DiskReserve diskReserve() {
+        return reserve;
+    }
+
+    /// Whether this store, and a majority of the group's voters, have room for new data beyond their reserves.
+    public boolean hasRoomFor(GroupId group) {
+        PlacementLoop placing = placement;
+        return !reserve.isLow() && (placing == null || placing.majorityHasRoom(group));
+    }
+
+    private void roomChanged() {
+        log.saveSpace(reserve.isLow());
+        PlacementLoop placing = placement;
+        if (placing != null) {
+            placing.announce();
+        }
+    }
+
     private final class PlacedStore implements PlacementLoop.Store {
         @Override
         public List<? extends LocalGroup> groups() {
@@ -430,7 +452,7 @@ public final class RaftStore implements Closeable {
 
         @Override
         public boolean isDiskFull() {
-            return log.isFull();
+            return reserve.isLow();
         }
 
         @Override
@@ -555,6 +577,11 @@ public final class RaftStore implements Closeable {
             }
             String refusal = replica.stateMachine().refusal(install.snapshot().data());
             return refusal == null ? null : new SnapshotReply.Refused(refusal);
+        }
+
+        @Override
+        public boolean hasRoomFor(long bytes) {
+            return reserve.hasRoomForSnapshot(bytes);
         }
 
         private boolean votes(ConfState members) {

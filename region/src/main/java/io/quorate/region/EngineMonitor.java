@@ -3,6 +3,7 @@ package io.quorate.region;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
+import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.region.api.RegionError;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Health;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Polls the engine's health. While the engine takes no writes, new ones are refused before they reach the log. An
+/// Polls the engine's health, and tells the disk's reserve what the engine needs. While the engine takes no writes, new ones are refused before they reach the log. An
 /// engine that has failed halts the node, so that intact replicas take over.
 final class EngineMonitor {
     private static final Logger log = LoggerFactory.getLogger(EngineMonitor.class);
@@ -19,13 +20,19 @@ final class EngineMonitor {
 
     private final Env env;
     private final StorageEngine engine;
+    private final DiskReserve reserve;
+    private final Runnable onLowDisk;
     private final LongAdder stalls;
     private final Promise<Boolean> stopped = new Promise<>();
     private volatile Health health = Health.OK;
     private volatile double backlog;
+    private boolean wasLow;
     private Tasks.@Nullable Task task;
 
-    EngineMonitor(Env env, StorageEngine engine) {
+    /// @param onLowDisk called when only the reserve is left
+    EngineMonitor(Env env, StorageEngine engine, DiskReserve reserve, Runnable onLowDisk) {
+        this.reserve = reserve;
+        this.onLowDisk = onLowDisk;
         this.env = env;
         this.engine = engine;
         stalls = env.metrics().counter("quorate_region_write_stalls_total");
@@ -72,6 +79,14 @@ final class EngineMonitor {
     private void poll() {
         Health now = engine.health();
         backlog = engine.backlog();
+        reserve.update(
+                new DiskReserve.Demand(
+                        engine.unflushedBytes(), now == Health.DISK_FULL, engine.hasGarbage()));
+        boolean isLow = reserve.isLow();
+        if (isLow && !wasLow) {
+            onLowDisk.run();
+        }
+        wasLow = isLow;
         if (now != health) {
             log.warn("storage engine health node={} was={} now={}", env.node(), health, now);
             if (now != Health.OK) {

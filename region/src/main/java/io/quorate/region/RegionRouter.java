@@ -362,14 +362,13 @@ public final class RegionRouter implements RegionClient {
         /// told if that takes long: nobody has room, and it can only be tried again when somebody made
         /// some. What ends a transaction goes on being tried.
         private Next noRoom(NodeId target) {
-            why = "the disk of " + target + " is full";
+            why = "the disk of " + target + ", or those of its followers, are full";
             if (bringsData && !mayHaveRun && retries.spentNanos() > HAND_OVER_NANOS) {
                 throw new QuorateException(
                                 ErrorCode.DISK_FULL,
-                                "no room on the disk of %s, which leads the region"
-                                        .formatted(target))
-                        .withDetail("Regions led there are read-only until there is room.")
-                        .withHint("Make room on that disk, then try again.");
+                                "could not write: the disks of too many replicas are full")
+                        .withDetail("The region is led by " + target + ". Reads go on.")
+                        .withHint("Free disk space, or drop or truncate a table.");
             }
             return new Next.TryLater();
         }

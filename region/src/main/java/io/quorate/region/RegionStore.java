@@ -81,8 +81,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     private final RegionStoreOptions options;
     private final ReplicaContext context;
     private volatile KeyGroups keyGroups = KeyGroups.NONE;
+    private volatile @Nullable KeyRange systemKeys;
     private final FlushLoop flushLoop;
     private final SweepLoop sweepLoop;
+    private final ReclaimLoop reclaimLoop;
     private final EngineMonitor monitor;
     private final TimestampCloser closer;
     private final WriteThrottle throttle;
@@ -129,10 +131,12 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         merged = new MergedReplicas(engine, ranges, this::mergedAway);
         this.oracle = oracle;
         birth = new StoreBirth(engine);
-        monitor = new EngineMonitor(env, engine);
+        flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
+        // A flush lets the log before it go.
+        monitor = new EngineMonitor(env, engine, groups.diskReserve(), flushLoop::flushSoon);
         throttle = new WriteThrottle(env, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
-        flushLoop = new FlushLoop(env, engine, options, this::refreshDurableIndexes);
+        reclaimLoop = new ReclaimLoop(env, engine);
         MemoCache memos = new MemoCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
         env.metrics().gauge("quorate_region_memo_bytes", memos::bytes);
         RowCache rowCache = new RowCache(options.rowCacheBytesMax());
@@ -198,6 +202,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         groups.onUnknownCandidate(this::joinIfFresh);
         flushLoop.start();
         sweepLoop.start();
+        reclaimLoop.start();
         monitor.start();
         env.metrics().gauge("quorate_region_replicas_count", replicas::size);
         env.network().serve(RegionServices.REGION, (_, request) -> handle(request));
@@ -236,6 +241,11 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
     /// From now on automatic splits keep these groups whole where they can.
     public void keepTogether(KeyGroups together) {
         keyGroups = together;
+    }
+
+    /// From now on these keys may be written from the disks' reserves, when all other writes are refused.
+    public void keepWritable(KeyRange keys) {
+        systemKeys = keys;
     }
 
     /// From now on the regions that are led here take over small idle neighbours. Once, after [#manage].
@@ -312,6 +322,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             if (refusal != null) {
                 return refusal;
             }
+            if (!groups.hasRoomFor(request.header().region().group()) && !mayUseReserve(request)) {
+                return new RegionError.DiskFull();
+            }
             if (!throttle.admit(request, replica.descriptor().replicas())) {
                 return new RegionError.ServerBusy("writes are slowed down for compaction");
             }
@@ -322,6 +335,13 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
             // The thread may be that of a statement, which survives other failed checks.
             throw broken.fatal();
         }
+    }
+
+    private boolean mayUseReserve(RegionRequest request) {
+        KeyRange keys = systemKeys;
+        return keys != null
+                && request instanceof RegionRequest.Prewrite prewrite
+                && prewrite.mutations().stream().allMatch(each -> keys.contains(each.key()));
     }
 
     /// Names the successor of a region that was merged away.
@@ -427,6 +447,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 .toList()
                 .forEach(Tasks.Task::join);
         closed = true;
+        engine.stopWaiting();
+        reclaimLoop.stop();
         monitor.stop();
         sweepLoop.stop();
         flushLoop.stop();

@@ -62,6 +62,11 @@ final class MountedDisk implements Disk {
     }
 
     @Override
+    public long totalBytes() {
+        return machine.disk().totalBytes();
+    }
+
+    @Override
     public void syncDirectory(String directory) throws IOException {
         takeSyncTime();
         machine.disk().syncDirectory(directory);

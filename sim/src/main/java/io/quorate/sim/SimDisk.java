@@ -215,6 +215,11 @@ public final class SimDisk implements Disk {
         return bytesMax == Long.MAX_VALUE ? bytesMax : bytesMax - usedBytes();
     }
 
+    @Override
+    public long totalBytes() {
+        return bytesMax;
+    }
+
     /// A name for messages. Nothing can be opened there: a library that does its own I/O fails.
     @Override
     public String machinePath(String path) {

@@ -6,7 +6,7 @@ import io.quorate.common.check.Check;
 ///
 /// @param logBytesKept of one group's log that much is kept for replicas that lag, and 16 times as much for one that
 ///     catches up from a snapshot
-/// @param logMillisKept a replica that is silent for longer has nothing kept for it
+/// @param logMillisKept a replica that is silent, or takes no entries, for longer has nothing kept for it
 /// @param chunkBytes about how much is sent at a time
 /// @param bytesPerSecond of all snapshots that a store sends
 /// @param transfersMax snapshots that a store sends, and as many that it receives, at one time

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /// Up to where nobody will be served from a group's log any more. Found out by the leader, who tells
 /// the others: the log is kept for a member that lags, but only so much of it and not for one that is
-/// silent for too long; that one gets a snapshot. Owned by the loop.
+/// silent or takes no entries for too long; that one gets a snapshot. Owned by the loop.
 final class LogRetention {
     /// So many times [SnapshotConfig#logBytesKept] is kept for a member that catches up from a snapshot.
     private static final int CATCH_UP_FACTOR = 16;
@@ -19,6 +19,12 @@ final class LogRetention {
 
     /// For how long each silent member has been so.
     private final TreeMap<Long, Long> silentMillis = new TreeMap<>();
+
+    /// The members that answer and lack entries, as one whose disk is full.
+    private final TreeMap<Long, Lag> lags = new TreeMap<>();
+
+    /// @param millis for how long the member's log has ended at `match`
+    private record Lag(long match, long millis) {}
 
     /// The snapshot of each member that is catching up from one.
     private final TreeMap<Long, Long> snapshotIndexes = new TreeMap<>();
@@ -46,10 +52,11 @@ final class LogRetention {
         Check.that(!peers.isEmpty(), "a leader knows at least itself");
         silentMillis.keySet().removeIf(peer -> peers.stream().noneMatch(p -> p.peer() == peer));
         snapshotIndexes.keySet().removeIf(peer -> peers.stream().noneMatch(p -> p.peer() == peer));
+        lags.keySet().removeIf(peer -> peers.stream().noneMatch(p -> p.peer() == peer));
         long kept = log.indexOfLast(config.logBytesKept()) - 1;
         long needed = Long.MAX_VALUE;
         for (PeerStatus peer : peers) {
-            if (isWaitedFor(peer)) {
+            if (isWaitedFor(peer) && !isStuck(peer, log)) {
                 needed = Math.min(needed, neededBy(peer, kept, log));
             }
         }
@@ -71,6 +78,17 @@ final class LogRetention {
         long bytes =
                 Math.min(config.logBytesKept(), Long.MAX_VALUE / CATCH_UP_FACTOR) * CATCH_UP_FACTOR;
         return Math.max(Math.max(peer.match(), snapshotIndex), log.indexOfLast(bytes) - 1);
+    }
+
+    private boolean isStuck(PeerStatus peer, GroupLog log) {
+        Lag before = lags.remove(peer.peer());
+        if (!peer.active() || peer.awaitsSnapshot() || peer.match() >= log.lastIndex()) {
+            return false;
+        }
+        long millis =
+                before == null || before.match() != peer.match() ? 0 : before.millis() + lookMillis;
+        lags.put(peer.peer(), new Lag(peer.match(), millis));
+        return millis > config.logMillisKept();
     }
 
     private boolean isWaitedFor(PeerStatus peer) {

@@ -16,6 +16,7 @@ import io.quorate.raftstore.api.SnapshotConfig;
 import io.quorate.raftstore.api.SnapshotSource;
 import io.quorate.raftstore.api.StateMachine;
 import io.quorate.raftstore.compaction.LogCompaction;
+import io.quorate.raftstore.internal.DiskReserve;
 import io.quorate.raftstore.liveness.StoreLiveness;
 import io.quorate.raftstore.log.EntriesItem;
 import io.quorate.raftstore.log.GroupLog;
@@ -40,7 +41,6 @@ import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,7 +143,7 @@ public final class Replica implements Comparable<Replica> {
             SnapshotConfig config,
             SnapshotSender sender,
             SnapshotFiles files,
-            BooleanSupplier diskFull,
+            DiskReserve reserve,
             long lookMillis,
             GroupFeed changes,
             GroupFeed requests) {}
@@ -328,10 +328,22 @@ public final class Replica implements Comparable<Replica> {
         }
     }
 
+    /// No read runs without timestamps and leases, so the oracle's few entries may use the log's spare files.
+    private boolean isOracle() {
+        return id.equals(GroupId.ORACLE);
+    }
+
+    /// A new leader's empty entry always passes: the leader serves no read before that is committed.
+    private boolean hasRoomFor(Message.Append append) {
+        long bytes = 0;
+        for (Entry entry : append.entries()) {
+            bytes += entry.data().length();
+        }
+        return bytes == 0 || isOracle() || around.reserve().admit(bytes);
+    }
+
     private void receive(Message message) {
-        if (message instanceof Message.Append append
-                && !append.entries().isEmpty()
-                && around.diskFull().getAsBoolean()) {
+        if (message instanceof Message.Append append && !hasRoomFor(append)) {
             // As if it had been lost: the leader sends it again.
             return;
         }
@@ -651,7 +663,7 @@ public final class Replica implements Comparable<Replica> {
         if (!snapshots.isInstalling()) {
             moving.write(task);
         }
-        if (around.diskFull().getAsBoolean()) {
+        if (!isOracle() && around.reserve().isExhausted()) {
             proposer.refuse(new ProposeResult.DiskFull());
         }
         proposer.handOn(leadingTerm, leader());

@@ -79,6 +79,7 @@ public final class RaftLog implements Closeable {
     private long askedFor;
 
     private volatile boolean full;
+    private volatile boolean savesSpace;
     private volatile boolean failed;
 
     /// Opens the log of the node's store, making it if there is none. Throws a [QuorateException]
@@ -272,6 +273,16 @@ public final class RaftLog implements Closeable {
         return full;
     }
 
+    /// How much was written since the start. For any thread.
+    public long writtenBytes() {
+        return writtenBytes.sum();
+    }
+
+    /// While the disk is short of space, the log keeps no more files than it needs. For any thread.
+    public void saveSpace(boolean isShort) {
+        savesSpace = isShort;
+    }
+
     /// Whether the last record is not yet covered by a later one that says it is durable.
     public boolean needsMark() {
         return durableLsn == lastLsn && !markIsLast && lastLsn > 0;
@@ -288,6 +299,9 @@ public final class RaftLog implements Closeable {
     public void tidyUp() {
         try {
             purge();
+            if (savesSpace) {
+                spares.trim();
+            }
             boolean room = active.fillAhead(config.extentBytes(), config.segmentBytes());
             room &= spares.complete();
             if (full == room) {
@@ -307,7 +321,7 @@ public final class RaftLog implements Closeable {
     /// [move][LogBatch#move] their entries or to do without them. Once for each segment.
     public List<GroupId> holdingUp() {
         long oldest = segments.firstKey();
-        if (segments.size() <= SEGMENTS_BEFORE_ASKING || oldest <= askedFor) {
+        if (segments.size() <= (savesSpace ? 1 : SEGMENTS_BEFORE_ASKING) || oldest <= askedFor) {
             return List.of();
         }
         askedFor = oldest;

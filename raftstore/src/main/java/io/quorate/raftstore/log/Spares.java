@@ -25,6 +25,9 @@ final class Spares {
     private final LogConfig config;
     private final boolean[] ready = new boolean[COUNT];
 
+    /// Whether none is larger than a new one.
+    private boolean isTrimmed;
+
     Spares(Env env, LogConfig config) throws IOException {
         this.env = env;
         this.disk = env.disk();
@@ -51,10 +54,24 @@ final class Spares {
             if (!ready[place]) {
                 disk.rename(LogFormat.path(sequence), path(place));
                 ready[place] = true;
+                isTrimmed = false;
                 return true;
             }
         }
         return false;
+    }
+
+    /// Cuts those that were segments down to the size of new ones.
+    void trim() throws IOException {
+        for (int place = 0; place < COUNT && !isTrimmed; place++) {
+            if (ready[place]) {
+                try (DiskFile file = disk.open(path(place))) {
+                    file.truncate(wholeBytes());
+                    file.sync();
+                }
+            }
+        }
+        isTrimmed = true;
     }
 
     /// Begins a segment. Its header is durable before the file gets its name, so the existence of a

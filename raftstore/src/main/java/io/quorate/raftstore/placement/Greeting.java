@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param map the sender's map if the receiver's is older
 record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
     /// @param load as [io.quorate.raftstore.api.NodeStatus#load]
-    /// @param hasRoom whether the disk takes new entries
+    /// @param hasRoom whether the disk has room beyond its reserve
     /// @param hasSpareRoom whether it has enough free space to be given replicas for balance alone
     /// @param isStopping whether the node is handing over its leaders to stop
     /// @param reportStamp changes when the node's [StoreReport] does, apart from its loads
@@ -24,15 +24,16 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
             long reportStamp) {
         static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false, 0);
 
-        Stats stopping() {
+        /// With what may have changed since the counts were taken.
+        Stats asOfNow(boolean hasRoomNow, boolean isStoppingNow) {
             return new Stats(
                     replicas,
                     leaders,
                     load,
                     votesInOracle,
-                    hasRoom,
+                    hasRoomNow,
                     hasSpareRoom,
-                    true,
+                    isStoppingNow,
                     reportStamp);
         }
     }

@@ -81,6 +81,16 @@ final class NodeWatch {
         }
     }
 
+    /// Whether another node last said that it has no room.
+    boolean knowsFullDisk() {
+        for (Other other : others.values()) {
+            if (!other.stats.hasRoom()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     Roster roster() {
         TreeMap<NodeId, Sight> nodes = new TreeMap<>();
         for (NodeRecord node : directory.map().nodes().values()) {

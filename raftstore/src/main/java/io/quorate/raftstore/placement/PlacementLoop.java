@@ -102,7 +102,12 @@ public final class PlacementLoop {
         this.store = store;
         changedGroups = store.changes().reader();
         requestedGroups = store.requests().reader();
-        watch = new NodeWatch(env, directory, config, () -> isStopping ? stats.stopping() : stats);
+        watch =
+                new NodeWatch(
+                        env,
+                        directory,
+                        config,
+                        () -> stats.asOfNow(!store.isDiskFull(), isStopping));
         health = new HealthWatch(env, store, directory, config, this::nodes);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
@@ -145,6 +150,17 @@ public final class PlacementLoop {
     /// As [io.quorate.raftstore.RaftStore#health].
     public List<NodeHealth> health() {
         return health.health();
+    }
+
+    /// Tells the other stores of this one's state now, and not with the next heartbeat.
+    public void announce() {
+        watch.ask();
+    }
+
+    /// False if a majority of the group's voters cannot be had without one whose disk is full.
+    public boolean majorityHasRoom(GroupId id) {
+        LocalGroup group = watch.knowsFullDisk() ? store.group(id) : null;
+        return group == null || watch.roster().majorityHasRoom(group.status().voters());
     }
 
     /// As [io.quorate.raftstore.RaftStore#resign].

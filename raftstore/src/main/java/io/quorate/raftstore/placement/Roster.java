@@ -45,6 +45,13 @@ record Roster(SortedMap<NodeId, Sight> nodes) {
         return sight.isUsable() && sight.isSteady();
     }
 
+    /// False if the live voters with room are no majority, and another live one has none.
+    boolean majorityHasRoom(List<NodeId> voters) {
+        List<Sight> live = voters.stream().map(this::sightOf).filter(Sight::isLive).toList();
+        long withRoom = live.stream().filter(sight -> sight.stats().hasRoom()).count();
+        return withRoom == live.size() || 2 * withRoom > voters.size();
+    }
+
     /// The voter that leads a group instead of `leader`; null if none can. The choice varies with `salt`.
     @Nullable NodeId heir(Membership members, NodeId leader, long salt) {
         List<NodeId> able =

@@ -8,7 +8,9 @@ import io.quorate.raftstore.wire.SnapshotReply;
 import io.quorate.raftstore.wire.SnapshotRequest;
 import io.quorate.raftstore.wire.SnapshotRequest.Key;
 import java.io.IOException;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,11 @@ public final class SnapshotReceiver {
 
     private static final long IDLE_NANOS_MAX = 60_000_000_000L;
 
+    /// A leader offers a refused snapshot again at once, and its size shows only as it arrives.
+    private static final long NO_ROOM_PAUSE_NANOS = 10_000_000_000L;
+
+    private static final SnapshotReply NO_ROOM = new SnapshotReply.Refused("the disk has no room");
+
     private final Env env;
     private final SnapshotFiles files;
     private final int receptionsMax;
@@ -32,10 +39,16 @@ public final class SnapshotReceiver {
     /// Guarded by `lock`.
     private final TreeMap<GroupId, Reception> receptions = new TreeMap<>();
 
+    /// When a snapshot of each group last proved too large for the disk.
+    private final Map<GroupId, Long> tooLargeAtNanos = new ConcurrentSkipListMap<>();
+
     /// Who waits for snapshots.
     public interface Inbox {
         /// What to answer an offer at once; null if its content is wanted.
         @Nullable SnapshotReply judge(GroupId group, Message.InstallSnapshot install);
+
+        /// Whether the disk has room for a snapshot of at least this size.
+        boolean hasRoomFor(long bytes);
 
         /// It is whole, as [SnapshotFiles#whole] from now on.
         void arrived(GroupId group, Message.InstallSnapshot install);
@@ -96,6 +109,10 @@ public final class SnapshotReceiver {
             inbox.arrived(offer.group(), offer.install());
             return new SnapshotReply.Received();
         }
+        tooLargeAtNanos.values().removeIf(at -> env.clock().nanos() - at > NO_ROOM_PAUSE_NANOS);
+        if (tooLargeAtNanos.containsKey(key.group()) || !inbox.hasRoomFor(0)) {
+            return NO_ROOM;
+        }
         lock.lock();
         try {
             Reception current = receptions.get(key.group());
@@ -131,6 +148,12 @@ public final class SnapshotReceiver {
                 chunk.key(),
                 reception -> {
                     SnapshotFile file = reception.file;
+                    if (!inbox.hasRoomFor(file.offset() + chunk.data().length())) {
+                        tooLargeAtNanos.put(reception.key.group(), env.clock().nanos());
+                        end(reception);
+                        files.delete(reception.key);
+                        return NO_ROOM;
+                    }
                     if (!chunk.isWhole()) {
                         damagedChunks.increment();
                     } else if (chunk.offset() == file.offset()) {

@@ -118,6 +118,11 @@ class SnapshotReceiverTest {
                     }
 
                     @Override
+                    public boolean hasRoomFor(long bytes) {
+                        return true;
+                    }
+
+                    @Override
                     public void arrived(GroupId group, Message.InstallSnapshot install) {
                         arrived.add(group);
                     }

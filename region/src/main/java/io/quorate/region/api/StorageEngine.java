@@ -23,6 +23,31 @@ public interface StorageEngine extends Closeable {
     /// flush, together with what else was written.
     void deleteRange(Family family, ByteSlice lower, @Nullable ByteSlice upper);
 
+    /// As [#deleteRange], for keys that nobody will ask for again, so that their files may simply be deleted.
+    default void discardRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        deleteRange(family, lower, upper);
+    }
+
+    /// Says that many of the keys from `lower` (inclusive) to `upper` (exclusive) were just deleted one by one.
+    default void markGarbage(Family family, ByteSlice lower, ByteSlice upper) {}
+
+    /// Whether deleted data waits for [#reclaimSpace].
+    default boolean hasGarbage() {
+        return false;
+    }
+
+    /// Frees the disk space of deleted ranges and marked garbage, and merges small files. May take long. For one thread,
+    /// every few seconds.
+    default void reclaimSpace() {}
+
+    /// How much disk space the next flush needs, at most.
+    default long unflushedBytes() {
+        return 0;
+    }
+
+    /// Before closing: ends [#reclaimSpace], and fails the calls that wait for disk space, now and from now on.
+    default void stopWaiting() {}
+
     /// Begins to load a snapshot. Close it.
     default BulkLoad bulkLoad() {
         return new BatchedLoad(this);
@@ -46,7 +71,7 @@ public interface StorageEngine extends Closeable {
         }
     }
 
-    /// Makes everything written so far durable.
+    /// Makes everything written so far durable. Waits while the disk has no room for that.
     void flush();
 
     /// Makes reading cheaper, where that is worth it. Takes a while, and slows down who writes meanwhile.
@@ -70,7 +95,7 @@ public interface StorageEngine extends Closeable {
         OK,
         /// Flushes and compactions must catch up before more is written.
         STALLED,
-        /// Writes block until the disk has room, and fail if that takes a minute.
+        /// Writes block until the disk has room.
         DISK_FULL
     }
 

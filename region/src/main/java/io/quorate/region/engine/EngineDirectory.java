@@ -38,6 +38,10 @@ public final class EngineDirectory {
         return directory;
     }
 
+    long freeBytes() {
+        return directory.toFile().getUsableSpace();
+    }
+
     /// For an SST that is about to be ingested.
     Path ingestFile(long number) {
         return directory.resolve(INGEST_DIRECTORY).resolve(number + ".sst");

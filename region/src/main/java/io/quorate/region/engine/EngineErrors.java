@@ -30,7 +30,7 @@ record EngineErrors(EngineDirectory home) {
                             ErrorCode.DISK_FULL,
                             "disk full at " + directory + ": " + message,
                             cause)
-                    .withHint("Free space on that disk, and restart the node if it has stopped.");
+                    .withHint("Free space on that disk.");
         }
         // A held LOCK file has no status code of its own.
         if (hasCode(cause, Status.Code.IOError)

@@ -17,7 +17,8 @@ import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -59,6 +60,7 @@ public final class RocksEngine implements StorageEngine {
     private static final int BLOCK_BYTES = 16 << 10;
 
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
+    private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
     private static final int REMOVED_LOCKS_MAX = 1_000;
 
     /// RocksDB rewrites a file that was ingested while a snapshot was open, only to reset its sequence numbers. After this
@@ -71,17 +73,16 @@ public final class RocksEngine implements StorageEngine {
     /// As many readers as there may be at one time, or some more.
     private static final int IDLE_MAX = 8;
 
-    /// RocksDB resumes within seconds of a full disk having room again; a write waits this long for that.
-    private static final long DISK_FULL_WAIT_NANOS = 60_000_000_000L;
-
-    private static final long DISK_FULL_RETRY_NANOS = 100_000_000L;
-
     private final RocksDB db;
     private final EngineErrors errors;
     private final WriteBacklog backlog;
     private final Options forFiles;
     private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
+    private final AtomicLong ingestFilesAtLastMerge = new AtomicLong();
+    private final DiskFullWait diskFull = new DiskFullWait();
+    private final SpaceReclaimer reclaimer;
+    private final SmallFileMerger merger;
     private final ColumnFamilyHandle[] families;
     private final int[] familyIds;
     private final List<RangeSizes> sizes;
@@ -100,7 +101,11 @@ public final class RocksEngine implements StorageEngine {
     /// Every call and every open snapshot is inside.
     private final Gate gate = new Gate();
 
+    /// Shared while keys are added, exclusive while the files of an empty range are deleted.
+    private final ReadWriteLock deletingFiles = new ReentrantReadWriteLock();
+
     private volatile @Nullable QuorateException corruption;
+    private volatile boolean isStopping;
 
     private RocksEngine(
             RocksDB db,
@@ -135,6 +140,10 @@ public final class RocksEngine implements StorageEngine {
         unlogged = own(owned, new WriteOptions().setDisableWAL(true));
         newest = own(owned, new ReadOptions());
         persistedOnly = own(owned, new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER));
+        reclaimer = own(owned, new SpaceReclaimer(this, db, backlog.fileBytes()));
+        merger =
+                new SmallFileMerger(
+                        db, backlog.fileBytes(), errors.home()::freeBytes, () -> isStopping);
     }
 
     /// Opens the engine in a directory, making it if need be. Throws [QuorateException] if the data
@@ -170,7 +179,8 @@ public final class RocksEngine implements StorageEngine {
             // Memtables are charged to the cache, which evicts blocks for them.
             options.setWriteBufferManager(
                     own(owned, new WriteBufferManager(memoryBytes / 2, cache)));
-            WriteBacklog backlog = new WriteBacklog(memoryBytes);
+            WriteBacklog backlog =
+                    new WriteBacklog(memoryBytes, directory.toFile().getTotalSpace());
             BloomFilter bloom = own(owned, new BloomFilter(BLOOM_BITS, false));
             List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
             for (Family family : Family.values()) {
@@ -198,7 +208,7 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try (WriteBatch bytes = new WriteBatch(BatchBytes.of(batch, familyIds))) {
-            retryWhileDiskFull(() -> db.write(unlogged, bytes));
+            add(() -> db.write(unlogged, bytes));
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("write", e);
@@ -209,18 +219,29 @@ public final class RocksEngine implements StorageEngine {
 
     @Override
     public void deleteRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        deleteRange(family, lower, upper, false);
+    }
+
+    @Override
+    public void discardRange(Family family, ByteSlice lower, @Nullable ByteSlice upper) {
+        deleteRange(family, lower, upper, true);
+    }
+
+    private void deleteRange(
+            Family family, ByteSlice lower, @Nullable ByteSlice upper, boolean isDiscarded) {
         ByteSlice end = upper == null ? behindLast(family, lower) : upper;
         if (end == null || end.compareTo(lower) <= 0) {
             return;
         }
         enter();
         try {
-            retryWhileDiskFull(() ->
+            diskFull.retry(() ->
                     db.deleteRange(
                             handle(family),
                             unlogged,
                             lower.asReadOnlyArray(),
                             end.asReadOnlyArray()));
+            reclaimer.add(family, lower, end, isDiscarded);
             freeIdle();
         } catch (RocksDBException e) {
             throw failed("delete from", e);
@@ -229,22 +250,79 @@ public final class RocksEngine implements StorageEngine {
         }
     }
 
-    interface Write {
-        void run() throws RocksDBException;
+    /// Deletes the files that lie wholly in a deleted range, unless something was written there since. No snapshot may be
+    /// older than the deletion.
+    void deleteFilesIfEmpty(Family family, ByteSlice lower, ByteSlice upper)
+            throws RocksDBException {
+        deletingFiles.writeLock().lock();
+        try (EngineSnapshot now = snapshot()) {
+            if (now.countBytes(family, lower, upper, 1) == 0) {
+                byte[] from = lower.asReadOnlyArray();
+                byte[] to = upper.asReadOnlyArray();
+                // Part of the first tombstone may be in one of those files.
+                db.deleteRange(handle(family), unlogged, from, to);
+                db.deleteFilesInRanges(handle(family), List.of(from, to), false);
+            }
+        } finally {
+            deletingFiles.writeLock().unlock();
+        }
+        freeIdle();
     }
 
-    /// RocksDB refuses such a write before applying any of it.
-    static void retryWhileDiskFull(Write write) throws RocksDBException {
-        for (long waited = 0; ; waited += DISK_FULL_RETRY_NANOS) {
+    /// Runs a write that may add keys.
+    private void add(DiskFullWait.Write write) throws RocksDBException {
+        diskFull.retry(() -> {
+            deletingFiles.readLock().lock();
             try {
                 write.run();
-                return;
-            } catch (RocksDBException e) {
-                if (!EngineErrors.isDiskFull(e) || waited >= DISK_FULL_WAIT_NANOS) {
-                    throw e;
-                }
-                LockSupport.parkNanos(DISK_FULL_RETRY_NANOS);
+            } finally {
+                deletingFiles.readLock().unlock();
             }
+        });
+    }
+
+    @Override
+    public void markGarbage(Family family, ByteSlice lower, ByteSlice upper) {
+        enter();
+        try {
+            reclaimer.add(family, lower, upper, false);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public boolean hasGarbage() {
+        return reclaimer.hasGarbage();
+    }
+
+    @Override
+    public void reclaimSpace() {
+        enter();
+        try {
+            freeIdle();
+            reclaimer.run();
+            long ingested = ingestFiles.get();
+            boolean isLoading = ingestFilesAtLastMerge.getAndSet(ingested) != ingested;
+            for (ColumnFamilyHandle family : families) {
+                merger.merge(family, isLoading);
+            }
+        } catch (RocksDBException e) {
+            if (!isStopping) {
+                throw failed("compact", e);
+            }
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void stopWaiting() {
+        if (gate.enter()) {
+            isStopping = true;
+            diskFull.stop();
+            reclaimer.cancel();
+            leave();
         }
     }
 
@@ -315,7 +393,24 @@ public final class RocksEngine implements StorageEngine {
         }
         enter();
         try {
-            return Math.max(counted, sizes.get(family.ordinal()).estimate(lower, end));
+            return Math.max(counted, storedBytes(family, lower, end));
+        } catch (RocksDBException e) {
+            throw failed("measure", e);
+        } finally {
+            leave();
+        }
+    }
+
+    /// About how many bytes a range has before compression, deleted keys included.
+    long storedBytes(Family family, ByteSlice lower, ByteSlice upper) throws RocksDBException {
+        return sizes.get(family.ordinal()).estimate(lower, upper);
+    }
+
+    @Override
+    public long unflushedBytes() {
+        enter();
+        try {
+            return db.getAggregatedLongProperty(MEMTABLE_BYTES);
         } catch (RocksDBException e) {
             throw failed("measure", e);
         } finally {
@@ -328,11 +423,45 @@ public final class RocksEngine implements StorageEngine {
         enter();
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             removedLocks.addAndGet(db.getLongProperty(handle(Family.LOCK), DELETES_IN_MEMORY));
-            db.flush(options, List.of(families));
+            diskFull.retry(() -> {
+                requireRoomToFlush();
+                db.flush(options, List.of(families));
+            });
         } catch (RocksDBException e) {
             throw failed("flush", e);
         } finally {
             leave();
+        }
+    }
+
+    /// A flush that fails stops all writes, and one that is requested after that disturbs RocksDB's recovery.
+    private void requireRoomToFlush() throws RocksDBException {
+        requireNoBackgroundError();
+        requireRoom(db.getAggregatedLongProperty(MEMTABLE_BYTES));
+    }
+
+    /// Before writing to a file that is lost if a write fails.
+    void awaitRoom(long bytes) throws RocksDBException {
+        diskFull.retry(() -> requireRoom(bytes));
+    }
+
+    private void requireRoom(long bytes) throws RocksDBException {
+        if (errors.home().freeBytes() < bytes) {
+            String message = "no room for " + bytes + " bytes";
+            throw new RocksDBException(
+                    message, new Status(Status.Code.IOError, Status.SubCode.NoSpace, message));
+        }
+    }
+
+    /// An empty write fails with the error that stopped a flush or a compaction.
+    private void requireNoBackgroundError() throws RocksDBException {
+        try (WriteOptions probe = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
+                WriteBatch empty = new WriteBatch()) {
+            db.write(probe, empty);
+        } catch (RocksDBException e) {
+            if (!EngineErrors.hasCode(e, Status.Code.Incomplete)) {
+                throw e;
+            }
         }
     }
 
@@ -343,6 +472,8 @@ public final class RocksEngine implements StorageEngine {
         if (removedLocks.get() < REMOVED_LOCKS_MAX) {
             return;
         }
+        // The compaction would flush without waiting for room.
+        flush();
         removedLocks.set(0);
         enter();
         try (CompactRangeOptions options =
@@ -369,16 +500,8 @@ public final class RocksEngine implements StorageEngine {
             throw found;
         }
         enter();
-        try (WriteOptions probe = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
-                WriteBatch empty = new WriteBatch()) {
-            // An empty write fails with the error that stopped a flush or a compaction.
-            try {
-                db.write(probe, empty);
-            } catch (RocksDBException e) {
-                if (!EngineErrors.hasCode(e, Status.Code.Incomplete)) {
-                    throw e;
-                }
-            }
+        try {
+            requireNoBackgroundError();
             return db.getLongProperty("rocksdb.is-write-stopped") > 0 || backlog() >= 1
                     ? Health.STALLED
                     : Health.OK;
@@ -422,17 +545,22 @@ public final class RocksEngine implements StorageEngine {
     void ingest(Family family, List<String> files) throws RocksDBException {
         try (IngestExternalFileOptions options =
                 new IngestExternalFileOptions().setMoveFiles(true)) {
-            retryWhileDiskFull(() -> db.ingestExternalFile(handle(family), files, options));
+            add(() -> db.ingestExternalFile(handle(family), files, options));
         }
         freeIdle();
     }
 
     @Override
     public void close() {
+        stopWaiting();
         if (gate.shut()) {
             freeIdle();
             closeAll(owned);
         }
+    }
+
+    DiskFullWait diskFull() {
+        return diskFull;
     }
 
     RocksDB db() {

@@ -46,7 +46,7 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
         Path path = newFile.get();
         engine.enter();
         try {
-            RocksEngine.retryWhileDiskFull(() -> write(path, file));
+            engine.diskFull().retry(() -> write(path, file));
             engine.ingest(family, List.of(path.toString()));
         } catch (RocksDBException e) {
             throw engine.failed("load", e);

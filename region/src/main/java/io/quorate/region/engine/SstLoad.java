@@ -38,6 +38,9 @@ final class SstLoad implements BulkLoad {
     /// In `small`, or else in the current file.
     private long bytes;
 
+    /// How much more may be appended before the disk is asked for room again.
+    private long roomBytes;
+
     SstLoad(RocksEngine engine, Options options, Supplier<Path> newFile) {
         engine.enter();
         this.engine = engine;
@@ -68,6 +71,13 @@ final class SstLoad implements BulkLoad {
 
     private void append(Family family, ByteSlice key, ByteSlice value) {
         try {
+            long size = (long) key.length() + value.length();
+            if (size > roomBytes) {
+                roomBytes = size + BATCH_BYTES_MAX;
+                // The writer buffers about as much again.
+                engine.awaitRoom(roomBytes + BATCH_BYTES_MAX);
+            }
+            roomBytes -= size;
             SstFileWriter file = writer;
             if (file == null || family != writerFamily || bytes > FILE_BYTES_MAX) {
                 endFile();
@@ -80,7 +90,7 @@ final class SstLoad implements BulkLoad {
                 file.open(path);
             }
             file.put(key.asReadOnlyArray(), value.asReadOnlyArray());
-            bytes += (long) key.length() + value.length();
+            bytes += size;
         } catch (RocksDBException e) {
             throw engine.failed("load", e);
         }

@@ -11,8 +11,10 @@ import org.rocksdb.RocksDBException;
 /// leaderships. So RocksDB's limits are set far above the point at which the leaders admit no more writes.
 ///
 /// @param memoryBytes the engine's budget
-record WriteBacklog(long memoryBytes) {
-    private static final long MEMTABLE_BYTES_MAX = 64 << 20;
+/// @param diskBytes the size of its disk; 0 if unknown
+record WriteBacklog(long memoryBytes, long diskBytes) {
+    private static final long FILE_BYTES_MAX = 32 << 20;
+    private static final long FILE_BYTES_MIN = 1 << 20;
     private static final int LEVEL0_FILES_FROM = 20;
     private static final int LEVEL0_FILES_FULL = 60;
     private static final long PENDING_BYTES_FROM = 32L << 30;
@@ -23,8 +25,8 @@ record WriteBacklog(long memoryBytes) {
                 .setMaxWriteBufferNumber(6)
                 // Each compaction of level 0 rewrites the base level, so that is kept about as
                 // small.
-                .setMaxBytesForLevelBase(MEMTABLE_BYTES_MAX)
-                .setTargetFileSizeBase(MEMTABLE_BYTES_MAX / 2)
+                .setMaxBytesForLevelBase(2 * fileBytes())
+                .setTargetFileSizeBase(fileBytes())
                 .setLevel0SlowdownWritesTrigger(4 * LEVEL0_FILES_FULL)
                 .setLevel0StopWritesTrigger(5 * LEVEL0_FILES_FULL)
                 .setSoftPendingCompactionBytesLimit(4 * PENDING_BYTES_FULL)
@@ -57,8 +59,15 @@ record WriteBacklog(long memoryBytes) {
         return worst;
     }
 
+    /// The usual size of a file. On a small disk it is smaller, so that flushes and compactions fit into the store's reserve.
+    long fileBytes() {
+        return diskBytes == 0
+                ? FILE_BYTES_MAX
+                : Math.clamp(diskBytes / 128, FILE_BYTES_MIN, FILE_BYTES_MAX);
+    }
+
     private long memtableBytes() {
-        return Math.min(MEMTABLE_BYTES_MAX, memoryBytes / 8);
+        return Math.min(2 * fileBytes(), memoryBytes / 8);
     }
 
     private static double share(double value, double from, double full) {

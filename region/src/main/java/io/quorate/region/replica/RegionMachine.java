@@ -703,7 +703,7 @@ final class RegionMachine implements StateMachine {
             if (isStale(destroy)) {
                 return new ApplyResult.StaleEpoch();
             }
-            RegionSnapshot.clear(engine, destroy.range().intersect(descriptor.range()));
+            RegionSnapshot.discard(engine, destroy.range().intersect(descriptor.range()));
             movesRows = true;
             return new ApplyResult.Written();
         }

@@ -94,13 +94,26 @@ final class RegionSnapshot implements SnapshotSource {
 
     /// Removes all data in a range. Where there is none, the engine is spared a range tombstone.
     static void clear(StorageEngine engine, KeyRange range) {
+        clear(engine, range, engine::deleteRange);
+    }
+
+    /// As [#clear], for keys that nobody will ask for again.
+    static void discard(StorageEngine engine, KeyRange range) {
+        clear(engine, range, engine::discardRange);
+    }
+
+    private interface RangeDeletion {
+        void run(Family family, ByteSlice lower, @Nullable ByteSlice upper);
+    }
+
+    private static void clear(StorageEngine engine, KeyRange range, RangeDeletion deletion) {
         if (range.isEmpty()) {
             return;
         }
         try (EngineSnapshot now = engine.snapshot()) {
             for (Family family : FAMILIES) {
                 if (now.countBytes(family, lower(family, range), upper(family, range), 1) > 0) {
-                    engine.deleteRange(family, lower(family, range), upper(family, range));
+                    deletion.run(family, lower(family, range), upper(family, range));
                 }
             }
         }

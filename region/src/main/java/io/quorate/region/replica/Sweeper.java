@@ -72,6 +72,7 @@ final class Sweeper {
         Env env = context.env();
         Timestamp until = machine.retention().collected();
         long left = 0;
+        SweptKeys swept = new SweptKeys();
         ByteSlice from = machine.descriptor().range().start();
         ByteSlice unjudged = null;
         // Half of a snapshot may show a deletion without the versions that it hides.
@@ -93,6 +94,7 @@ final class Sweeper {
                     break;
                 }
                 GarbageScan.Page page = sweepPage(rest, until, unjudged);
+                swept.add(page);
                 left += page.records() - page.garbage().writes().size();
                 isClean = page.garbage().writes().size() < page.records() / GARBAGE_SHARE;
                 from = page.resumeAt();
@@ -105,6 +107,7 @@ final class Sweeper {
                             (isClean ? CLEAN_REST_SHARE : REST_SHARE)
                                     * (env.clock().nanos() - began));
         }
+        swept.markIn(context.engine());
         kept = Math.max(0, left);
         machine.size().invalidate();
         EngineBatch record = new EngineBatch();

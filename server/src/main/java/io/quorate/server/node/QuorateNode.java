@@ -29,6 +29,7 @@ import io.quorate.region.api.StorageEngine;
 import io.quorate.server.monitor.NodeMonitor;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.ClientLimits;
+import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.NodeRegistry;
 import io.quorate.tso.TsoNode;
 import io.quorate.txn.Transactions;
@@ -149,6 +150,7 @@ public final class QuorateNode implements AutoCloseable {
                         faults.region(),
                         QuorateSql.programs(heap.budget()));
         regions.bootstrap(rebuilds ? List.of() : founding.firstVoters());
+        regions.keepWritable(SystemKeys.RANGE);
         regions.start();
         RegionRouter router =
                 regions.manage(

@@ -34,6 +34,7 @@ import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import io.quorate.sql.QuorateSql;
+import io.quorate.sql.internal.SystemKeys;
 import io.quorate.tso.TsoNode;
 import io.quorate.txn.Transactions;
 import io.quorate.txn.api.GarbageConfig;
@@ -413,6 +414,7 @@ public final class Cluster {
                         switches.regions(),
                         PROGRAMS);
         regions.bootstrap(firstVoters);
+        regions.keepWritable(SystemKeys.RANGE);
         regions.start();
         raft.place(
                 directory, layout.placement(), () -> policies.apply(id), tso.registry()::drained);

@@ -1,0 +1,165 @@
+package io.quorate.region.engine;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.StorageEngine.Family;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.LevelMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
+import org.rocksdb.TableProperties;
+
+/// Compacts the key ranges in which much was deleted. RocksDB by itself frees their space only when later writes push
+/// the tombstones down, which in a dropped table never happens.
+final class SpaceReclaimer implements AutoCloseable {
+    /// Less is not worth rewriting the files around it.
+    private static final long GARBAGE_BYTES_MIN = 256 << 10;
+
+    private final RocksEngine engine;
+    private final RocksDB db;
+    private final long fileBytes;
+    private final CompactRangeOptions options;
+
+    /// Any thread adds; the reclaiming thread removes what is done.
+    private final Queue<Garbage> pending = new ConcurrentLinkedQueue<>();
+
+    /// Whether the files that were there at the start have been looked at. Owned by the reclaiming thread.
+    private boolean hasRecovered;
+
+    /// @param sequence snapshots before it still see the data
+    /// @param isDiscarded whether nobody asks for any key of the range again
+    private record Garbage(
+            Family family, ByteSlice lower, ByteSlice upper, long sequence, boolean isDiscarded) {
+        Garbage extendedTo(ByteSlice end) {
+            return end.compareTo(upper) <= 0
+                    ? this
+                    : new Garbage(family, lower, end, sequence, isDiscarded);
+        }
+    }
+
+    /// @param fileBytes the usual size of a file
+    SpaceReclaimer(RocksEngine engine, RocksDB db, long fileBytes) {
+        this.engine = engine;
+        this.db = db;
+        this.fileBytes = fileBytes;
+        options =
+                new CompactRangeOptions()
+                        .setExclusiveManualCompaction(false)
+                        .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+                        // Allocates the flag that a running compaction watches.
+                        .setCanceled(false);
+    }
+
+    /// After the deletions were written.
+    void add(Family family, ByteSlice lower, ByteSlice upper, boolean isDiscarded) {
+        pending.add(new Garbage(family, lower, upper, db.getLatestSequenceNumber(), isDiscarded));
+    }
+
+    boolean hasGarbage() {
+        return !pending.isEmpty();
+    }
+
+    /// Reclaims what no open snapshot sees. After a failure the next call tries again.
+    void run() throws RocksDBException {
+        if (!hasRecovered) {
+            for (Family family : Family.values()) {
+                findTombstones(family);
+            }
+            hasRecovered = true;
+        }
+        List<Garbage> known = List.copyOf(pending);
+        long oldest =
+                db.getLongProperty("rocksdb.num-snapshots") == 0
+                        ? Long.MAX_VALUE
+                        : db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+        List<Garbage> due = known.stream().filter(each -> each.sequence() <= oldest).toList();
+        List<Garbage> worthwhile = worthCompacting(due);
+        if (!worthwhile.isEmpty()) {
+            // No file goes before its deletion is durable.
+            engine.flush();
+            // Deleting files takes no room, and makes some for the compactions.
+            for (Garbage range : joined(due.stream().filter(Garbage::isDiscarded).toList(), 0)) {
+                engine.deleteFilesIfEmpty(range.family(), range.lower(), range.upper());
+            }
+            for (Garbage range : worthwhile) {
+                db.compactRange(
+                        engine.handle(range.family()),
+                        range.lower().asReadOnlyArray(),
+                        range.upper().asReadOnlyArray(),
+                        options);
+            }
+        }
+        due.forEach(pending::remove);
+    }
+
+    /// Ends a running compaction, and refuses later ones.
+    void cancel() {
+        options.setCanceled(true);
+    }
+
+    @Override
+    public void close() {
+        options.close();
+    }
+
+    private List<Garbage> worthCompacting(List<Garbage> ranges) throws RocksDBException {
+        List<Garbage> worthwhile = new ArrayList<>();
+        for (Garbage range : joined(ranges, fileBytes)) {
+            if (engine.storedBytes(range.family(), range.lower(), range.upper())
+                    >= GARBAGE_BYTES_MIN) {
+                worthwhile.add(range);
+            }
+        }
+        return worthwhile;
+    }
+
+    /// Joins the ranges that touch, and those with less than `gapBytes` of data between them, which share files.
+    private List<Garbage> joined(List<Garbage> ranges, long gapBytes) throws RocksDBException {
+        List<Garbage> sorted = new ArrayList<>(ranges);
+        sorted.sort(Comparator.comparing(Garbage::family).thenComparing(Garbage::lower));
+        List<Garbage> joined = new ArrayList<>();
+        for (Garbage next : sorted) {
+            if (!joined.isEmpty() && isNear(joined.getLast(), next, gapBytes)) {
+                joined.add(joined.removeLast().extendedTo(next.upper()));
+            } else {
+                joined.add(next);
+            }
+        }
+        return joined;
+    }
+
+    private boolean isNear(Garbage first, Garbage next, long gapBytes) throws RocksDBException {
+        ByteSlice gapStart = first.upper();
+        ByteSlice gapEnd = next.lower();
+        return first.family() == next.family()
+                && (gapEnd.compareTo(gapStart) <= 0
+                        || engine.storedBytes(first.family(), gapStart, gapEnd) < gapBytes);
+    }
+
+    /// What an earlier process did not get to shows as files with range tombstones, or with mostly deletions.
+    private void findTombstones(Family family) throws RocksDBException {
+        ColumnFamilyHandle handle = engine.handle(family);
+        Map<String, TableProperties> properties = db.getPropertiesOfAllTables(handle);
+        for (LevelMetaData level : db.getColumnFamilyMetaData(handle).levels()) {
+            for (SstFileMetaData file : level.files()) {
+                TableProperties table =
+                        properties.get(Path.of(file.path(), file.fileName()).toString());
+                if (table != null
+                        && (table.getNumRangeDeletions() > 0
+                                || 2 * table.getNumDeletions() > table.getNumEntries())) {
+                    ByteSlice last = ByteSlice.wrap(file.largestKey());
+                    add(family, ByteSlice.wrap(file.smallestKey()), last.successor(), false);
+                }
+            }
+        }
+    }
+}
