@@ -82,7 +82,7 @@ public final class StatementsView {
                         .set("plan", totals.plan().isEmpty() ? null : totals.plan());
             }
         }
-        return rows.rows();
+        return rows.rows(context);
     }
 
     private static void setTiming(RowSet.Row row, String stage, Timing timing) {

@@ -2,6 +2,7 @@ package io.quorate.sql.system.informationschema;
 
 import static io.quorate.sql.system.view.Oids.INFORMATION_SCHEMA;
 
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor.Identity;
 import io.quorate.sql.catalog.ListedTable;
@@ -53,6 +54,7 @@ public final class InformationColumns {
             for (ViewColumn column : view.columns()) {
                 RowSet.Row row =
                         column(rows, view.schema(), view.name(), ++number, column)
+                                .visibleTo(Readers.ofColumn(view, number))
                                 .setYesNo("is_identity", false)
                                 .setYesNo("is_updatable", column.updatable());
                 setType(row, schema, column.type(), "udt");
@@ -66,6 +68,7 @@ public final class InformationColumns {
             for (ColumnDescriptor column : table.visibleColumns()) {
                 RowSet.Row row =
                         column(rows, table.schema(), table.name(), column.id(), column)
+                                .visibleTo(Readers.ofColumn(table, column.id()))
                                 .setYesNo("is_updatable", true);
                 setType(row, schema, column.type(), "udt");
                 setDomain(row, schema.type(column.domain()));
@@ -119,6 +122,7 @@ public final class InformationColumns {
                                 .set(
                                         "domain_default",
                                         definitions.expression(domain.defaultSql(), null, false))
+                                .visibleTo(Readers.of(Securable.of(domain)))
                                 .set("dtd_identifier", "1");
                 setDomain(row, domain);
                 setSizes(setType(row, schema, domain.type(), "udt"), domain.type());
@@ -132,6 +136,7 @@ public final class InformationColumns {
                 for (SqlType.Field field : composite.fields()) {
                     RowSet.Row row =
                             rows.row()
+                                    .visibleTo(Readers.of(Securable.of(type)))
                                     .setDatabase("udt_catalog")
                                     .set("udt_schema", type.schema())
                                     .set("udt_name", type.name())
@@ -149,14 +154,16 @@ public final class InformationColumns {
     private static void domainColumns(Schema schema, RowSet rows) {
         for (TableDescriptor table : ListedTable.tables(schema)) {
             for (ColumnDescriptor column : table.visibleColumns()) {
-                if (column.domain() != 0) {
+                TypeDescriptor domain = schema.domain(column.domain());
+                if (domain != null) {
                     setDomain(
                             rows.row()
+                                    .visibleTo(Readers.owners(Securable.of(domain)))
                                     .setDatabase("table_catalog")
                                     .set("table_schema", table.schema())
                                     .set("table_name", table.name())
                                     .set("column_name", column.name()),
-                            schema.type(column.domain()));
+                            domain);
                 }
             }
         }

@@ -2,6 +2,8 @@ package io.quorate.sql.system.informationschema;
 
 import static io.quorate.sql.system.view.Oids.INFORMATION_SCHEMA;
 
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.CheckDescriptor;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Deferral;
@@ -28,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// information_schema: tables, schemas, sequences and constraints. Columns are [InformationColumns]'.
 public final class InformationSchema {
@@ -70,12 +73,14 @@ public final class InformationSchema {
                 continue;
             }
             table(rows, table.schema(), table.name())
+                    .visibleTo(Readers.of(table))
                     .set("table_type", typeOf(table.schema(), "BASE TABLE"))
                     .setYesNo("is_insertable_into", true);
         }
 
         for (ViewDescriptor view : schema.views()) {
             table(rows, view.schema(), view.name())
+                    .visibleTo(Readers.of(view))
                     .set("table_type", typeOf(view.schema(), "VIEW"))
                     .setYesNo("is_insertable_into", view.updatable());
         }
@@ -100,12 +105,19 @@ public final class InformationSchema {
             }
         }
         for (ViewDescriptor view : schema.views()) {
-            view(rows, view.schema(), view.name())
-                    .set("view_definition", definitions.view(view.oid(), false))
-                    .set("check_option", view.checkOption().name())
-                    .setYesNo("is_updatable", view.updatable())
-                    .setYesNo("is_insertable_into", view.updatable());
+            Predicate<Principal> owners = Readers.owners(view);
+            view(rows, view)
+                    .visibleTo(owners)
+                    .set("view_definition", definitions.view(view.oid(), false));
+            view(rows, view).visibleTo(Readers.of(view).and(owners.negate()));
         }
+    }
+
+    private RowSet.Row view(RowSet rows, ViewDescriptor view) {
+        return view(rows, view.schema(), view.name())
+                .set("check_option", view.checkOption().name())
+                .setYesNo("is_updatable", view.updatable())
+                .setYesNo("is_insertable_into", view.updatable());
     }
 
     /// As one that takes no changes of rows.
@@ -124,8 +136,8 @@ public final class InformationSchema {
 
     private void schemata(Schema schema, RowSet rows) {
         for (String name : Oids.listedSchemas(schema).keySet()) {
-
             rows.row()
+                    .visibleTo(Readers.ofSchema(schema, name))
                     .setDatabase("catalog_name")
                     .set("schema_name", name)
                     .set("schema_owner", RoleFamily.ownerName(schema, Oids.schema(schema, name)));
@@ -139,6 +151,7 @@ public final class InformationSchema {
                 continue;
             }
             rows.row()
+                    .visibleTo(Readers.of(Securable.of(sequence)))
                     .setDatabase("sequence_catalog")
                     .set("sequence_schema", sequence.schema())
                     .set("sequence_name", sequence.name())
@@ -189,6 +202,7 @@ public final class InformationSchema {
     private void tableConstraint(
             RowSet rows, TableDescriptor table, String name, String type, Deferral deferral) {
         constraint(rows, table, name)
+                .visibleTo(Readers.ofConstraints(table))
                 .setDatabase("table_catalog")
                 .set("table_schema", table.schema())
                 .set("table_name", table.name())
@@ -198,8 +212,10 @@ public final class InformationSchema {
                 .setYesNo("enforced", true);
     }
 
+    /// For the table's owner, unless the caller says otherwise.
     private RowSet.Row constraint(RowSet rows, TableDescriptor table, String name) {
         return rows.row()
+                .visibleTo(Readers.owners(table))
                 .setDatabase("constraint_catalog")
                 .set("constraint_schema", table.schema())
                 .set("constraint_name", name);
@@ -221,7 +237,8 @@ public final class InformationSchema {
                 schema,
                 rows,
                 (domain, check, row) ->
-                        row.setDatabase("domain_catalog")
+                        row.visibleTo(Readers.of(Securable.of(domain)))
+                                .setDatabase("domain_catalog")
                                 .set("domain_schema", domain.schema())
                                 .set("domain_name", domain.name())
                                 .setYesNo("is_deferrable", false)
@@ -281,6 +298,7 @@ public final class InformationSchema {
 
     private static RowSet.Row usage(RowSet rows, ViewDescriptor view, Relation table) {
         return rows.row()
+                .visibleTo(Readers.owners(table))
                 .setDatabase("view_catalog")
                 .set("view_schema", view.schema())
                 .set("view_name", view.name())
@@ -293,12 +311,14 @@ public final class InformationSchema {
         forDomainChecks(
                 schema,
                 rows,
-                (_, check, row) ->
-                        row.set(
-                                "check_clause",
-                                "("
-                                        + definitions.expression(check.expressionSql(), null, false)
-                                        + ")"));
+                (domain, check, row) ->
+                        row.visibleTo(Readers.owners(Securable.of(domain)))
+                                .set(
+                                        "check_clause",
+                                        "("
+                                                + definitions.expression(
+                                                        check.expressionSql(), null, false)
+                                                + ")"));
         for (TableDescriptor table : ListedTable.tables(schema)) {
             for (CheckDescriptor check : table.checks()) {
                 constraint(rows, table, check.name())
@@ -325,7 +345,9 @@ public final class InformationSchema {
                 if (name != null) {
                     int ordinal = 0;
                     for (ColumnDescriptor column : IndexFamily.columns(table, index)) {
-                        columnOf(rows, table, column, name).set("ordinal_position", ++ordinal);
+                        columnOf(rows, table, column, name)
+                                .visibleTo(Readers.ofColumn(table, column.id()))
+                                .set("ordinal_position", ++ordinal);
                     }
                 }
             }
@@ -343,6 +365,7 @@ public final class InformationSchema {
             int position = table.positionOf(key.columnIds().get(i));
             RowSet.Row row =
                     columnOf(rows, table, table.columns().get(position), key.name())
+                            .visibleTo(Readers.ofColumn(table, key.columnIds().get(i)))
                             .set("ordinal_position", i + 1);
             if (index != null) {
                 row.set(
@@ -360,6 +383,7 @@ public final class InformationSchema {
                         referenced == null ? null : referenced.index(key.referencedIndex());
                 RowSet.Row row =
                         constraint(rows, table, key.name())
+                                .visibleTo(Readers.ofConstraints(table))
                                 .set("match_option", key.full() ? "FULL" : "NONE")
                                 .set("update_rule", key.onUpdate().sql())
                                 .set("delete_rule", key.onDelete().sql());
@@ -394,6 +418,7 @@ public final class InformationSchema {
                 }
                 for (int id : key.referencedColumnIds()) {
                     usedBy(rows, table, key.name())
+                            .visibleTo(Readers.owners(referenced))
                             .set("table_schema", referenced.schema())
                             .set("table_name", referenced.name())
                             .set(
@@ -426,6 +451,15 @@ public final class InformationSchema {
                             .setDatabase("table_catalog")
                             .set("table_schema", table.schema())
                             .set("table_name", table.name());
+                }
+            }
+            for (ForeignKeyDescriptor key : table.foreignKeys()) {
+                TableDescriptor referenced = schema.table(key.referencedTable());
+                if (referenced != null) {
+                    usedBy(rows, table, key.name())
+                            .visibleTo(Readers.owners(referenced))
+                            .set("table_schema", referenced.schema())
+                            .set("table_name", referenced.name());
                 }
             }
         }

@@ -6,7 +6,6 @@ import io.quorate.sql.catalog.SystemView;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.system.view.RowSet;
 import io.quorate.sql.system.view.Shape;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +75,7 @@ public final class Contents {
                         context -> {
                             RowSet rows = new RowSet(shape, context.schema().database().name());
                             content.fill(context, rows);
-                            return rows.rows();
+                            return rows.rows(context);
                         });
     }
 
@@ -111,7 +110,7 @@ public final class Contents {
         private final BiConsumer<K, RowSet> content;
         private final AtomicReference<@Nullable Kept> kept = new AtomicReference<>();
 
-        private record Kept(Object key, List<@Nullable Object[]> rows) {}
+        private record Kept(Object key, RowSet rows) {}
 
         KeptRows(Shape shape, Function<SystemContext, K> keyOf, BiConsumer<K, RowSet> content) {
             this.shape = shape;
@@ -125,10 +124,10 @@ public final class Contents {
             if (last == null || !last.key().equals(key)) {
                 RowSet rows = new RowSet(shape, context.schema().database().name());
                 content.accept(key, rows);
-                last = new Kept(key, new ArrayList<>(rows.rows()));
+                last = new Kept(key, rows);
                 kept.set(last);
             }
-            return last.rows();
+            return last.rows().rows(context);
         }
     }
 }

@@ -1,13 +1,16 @@
 package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
+import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of one relation while they are computed. Values are given by column name; a column that
@@ -16,7 +19,8 @@ public final class RowSet {
     private final Map<String, Integer> positions = new LinkedHashMap<>();
     private final String database;
     private final @Nullable Object[] blank;
-    private final List<@Nullable Object[]> rows = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
+    private boolean isRestricted;
 
     /// @param database the name of the one that the rows describe
     public RowSet(Shape shape, String database) {
@@ -31,13 +35,20 @@ public final class RowSet {
 
     /// Begins a row.
     public Row row() {
-        @Nullable Object[] values = blank.clone();
-        rows.add(values);
-        return new Row(values);
+        rows.add(new Row(blank.clone()));
+        return rows.getLast();
     }
 
-    public List<@Nullable Object[]> rows() {
-        return rows;
+    /// Those that a session may see.
+    public List<@Nullable Object[]> rows(SystemContext context) {
+        Principal reader = isRestricted ? Principal.of(context) : null;
+        List<@Nullable Object[]> visible = new ArrayList<>(rows.size());
+        for (Row row : rows) {
+            if (reader == null || row.isVisible == null || row.isVisible.test(reader)) {
+                visible.add(row.values);
+            }
+        }
+        return visible;
     }
 
     private static Object zero(SqlType type) {
@@ -74,9 +85,17 @@ public final class RowSet {
     /// A row being filled.
     public final class Row {
         private final @Nullable Object[] values;
+        private @Nullable Predicate<Principal> isVisible;
 
         private Row(@Nullable Object[] values) {
             this.values = values;
+        }
+
+        /// Hides the row from other readers.
+        public Row visibleTo(Predicate<Principal> readers) {
+            isVisible = readers;
+            isRestricted = true;
+            return this;
         }
 
         public Row set(String column, @Nullable Object value) {
