@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MixedSimTest {
-    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 2;
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 200 : 3;
 
     @Test
     void longTransactionsKeepWhatTheyWrote() {
@@ -22,6 +22,11 @@ class MixedSimTest {
     @Test
     void waitingStatementsReadOneState() {
         run("waitingStatementsReadOneState", WaitingStatementRun::run);
+    }
+
+    @Test
+    void nothingChangesUnderALock() {
+        run("nothingChangesUnderALock", GuardedRowsRun::run);
     }
 
     @Test
