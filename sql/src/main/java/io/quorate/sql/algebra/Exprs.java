@@ -6,6 +6,7 @@ import io.quorate.sql.algebra.Expr.Call;
 import io.quorate.sql.algebra.Expr.ColumnRef;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Expr.Subquery;
+import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -120,7 +121,8 @@ public final class Exprs {
                             case Expr.Cast cast ->
                                     cast.coercion().dependsOnSession()
                                             && (isOfSession(cast.type())
-                                                    || isOfSession(cast.operand().type()));
+                                                    || isOfSession(cast.operand().type()))
+                                            && !printsImmutably(cast);
                             case Subquery subquery -> true;
                             default ->
                                     callees(each).stream()
@@ -141,6 +143,11 @@ public final class Exprs {
             case Expr.RowCompare compare -> compare.operators();
             default -> List.of();
         };
+    }
+
+    private static boolean printsImmutably(Expr.Cast cast) {
+        return cast.type().kind().isString()
+                && SettingDependence.hasImmutableText(cast.operand().type());
     }
 
     /// Whether the text of values, or what they are in another type, depends on settings.
