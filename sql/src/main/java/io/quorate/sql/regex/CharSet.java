@@ -1,5 +1,6 @@
 package io.quorate.sql.regex;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -16,14 +17,17 @@ final class CharSet {
     static final CharSet SPACE = ranges("\t\r  ");
     static final CharSet WORD = ranges("09AZ__az");
 
+    /// The later planes hold no letters.
+    private static final int LETTERS_END = 0x40000;
+
+    /// A range this short is walked, and a longer one looked up in [Cased].
+    private static final int SHORT_RANGE = 256;
+
     /// Ascending: each range's first code point, then the one after its last.
     private final int[] bounds;
 
     /// Computed on first use.
     private static final class Unicode {
-        /// The later planes hold no letters.
-        private static final int LETTERS_END = 0x40000;
-
         static final CharSet ALPHA = where(Character::isAlphabetic);
         static final CharSet ALNUM = union(List.of(ALPHA, DIGIT));
         static final CharSet UPPER = where(Character::isUpperCase);
@@ -35,6 +39,14 @@ final class CharSet {
                             .filter(c -> test.test(c) != test.test(c - 1))
                             .toArray());
         }
+    }
+
+    /// The code points that have another case. Computed on first use.
+    private static final class Cased {
+        static final int[] ALL =
+                IntStream.range(0, LETTERS_END)
+                        .filter(c -> Character.toLowerCase(c) != c || Character.toUpperCase(c) != c)
+                        .toArray();
     }
 
     private CharSet(int[] bounds) {
@@ -51,12 +63,19 @@ final class CharSet {
 
     /// The range with the upper and lower case of each member.
     static CharSet rangeOfAnyCase(int first, int last) {
-        IntStream others =
-                IntStream.rangeClosed(first, Math.min(last, Unicode.LETTERS_END))
-                        .flatMap(c ->
-                                IntStream.of(Character.toLowerCase(c), Character.toUpperCase(c)))
-                        .filter(c -> c < first || c > last);
-        return union(List.of(range(first, last), union(others.mapToObj(CharSet::of).toList())));
+        List<CharSet> members = new ArrayList<>(List.of(range(first, last)));
+        IntStream candidates =
+                last - first < SHORT_RANGE
+                        ? IntStream.rangeClosed(first, last)
+                        : Arrays.stream(Cased.ALL).filter(c -> c >= first && c <= last);
+        candidates.forEach(c -> {
+            for (int other : new int[] {Character.toLowerCase(c), Character.toUpperCase(c)}) {
+                if (other < first || other > last) {
+                    members.add(of(other));
+                }
+            }
+        });
+        return union(members);
     }
 
     /// The class `[:name:]`; null if there is none.

@@ -91,6 +91,13 @@ class RegexTest {
     }
 
     @Test
+    void aWideRangeIgnoresCaseWithoutVisitingEachMember() {
+        Regex regex = Regex.compile("[\\u0430-\\U0010ffff]".repeat(1_000), "i");
+        assertThat(regex.isIn("Я".repeat(1_000))).isTrue();
+        assertThat(regex.isIn("1".repeat(1_000))).isFalse();
+    }
+
+    @Test
     void aStoredPathInJavasDialectOpensAndFailsWhenApplied() {
         String text = "($ like_regex \"\\\\p{L}\")";
         JsonPath path = JsonPath.parseStored(text);
