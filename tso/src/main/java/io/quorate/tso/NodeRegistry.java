@@ -109,9 +109,9 @@ public final class NodeRegistry implements ClusterNodes, AutoCloseable {
         // The oracle itself refuses where too few would remain, live or not.
         if (staying.remove(node) && staying.size() >= replicasMax) {
             List<NodeId> down = new ArrayList<>(staying);
-            store.nodes().stream()
-                    .filter(status -> status.liveness() == Liveness.LIVE)
-                    .forEach(status -> down.remove(status.node().id()));
+            store.health().stream()
+                    .filter(health -> health.state().isAnswering())
+                    .forEach(health -> down.remove(health.status().node().id()));
             if (staying.size() - down.size() < replicasMax) {
                 throw new QuorateException(
                                 ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
