@@ -107,28 +107,27 @@ final class LargeValuesTest {
         survive(seed, statements -> statements.overTable("wide"));
     }
 
+    /// The short form exceeds the bounds of all batches, and the full one the heap.
     @Test
-    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void wideRowsAreReadAndLockedByKey() throws IOException {
-        createWide(LargeStatements.KINDS.getFirst(), 12_000_000, 45);
+        int rowBytes = FULL ? 12_000_000 : 500_000;
+        createWide(LargeStatements.KINDS.getFirst(), rowBytes, 45);
         String keys = joined(45, String::valueOf, ",");
-        String count = "SELECT count(*) FILTER (WHERE length(v) > 12000000) FROM ";
+        String isWhole =
+                "length(v) > " + rowBytes + " AND split_part(left(v, 3), 'x', 1) = id::text";
+        String count =
+                "SET LOCAL enable_seqscan = off; SET LOCAL enable_hashjoin = off; SELECT count(*) FILTER (WHERE "
+                        + isWhole
+                        + ") FROM ";
         expect(count + "wide WHERE id IN (" + keys + ")", "45");
-        expect("SET LOCAL enable_seqscan = off; " + count + "wide WHERE k IN (" + keys + ")", "45");
-        expect(
-                "SET LOCAL enable_hashjoin = off; "
-                        + count
-                        + "generate_series(1, 45) g JOIN wide ON id = g",
-                "45");
-        expect(
-                "SET LOCAL enable_hashjoin = off; "
-                        + count
-                        + "generate_series(1, 45) g JOIN wide ON k = g",
-                "45");
+        expect(count + "wide WHERE k IN (" + keys + ")", "45");
+        expect(count + "generate_series(1, 50) g JOIN wide ON id = g", "45");
+        expect(count + "generate_series(1, 50) g JOIN wide ON k = g", "45");
         expect("INSERT INTO child SELECT generate_series(1, 45); SELECT count(*) FROM child", "45");
-        expect(
-                "INSERT INTO wide SELECT generate_series(1, 46) ON CONFLICT DO NOTHING RETURNING id",
-                "46");
+        expect("INSERT INTO child SELECT generate_series(1, 46)", "23503 .*");
+        String upsert = "INSERT INTO wide SELECT generate_series(1, 46) ON CONFLICT ";
+        expect(upsert + "DO NOTHING RETURNING id", "46");
+        expect(upsert + "(id) DO UPDATE SET k = -wide.k; " + count + "wide WHERE k = -id", "45");
         expect("DELETE FROM wide; SELECT count(*) FROM wide", "0");
     }
 
