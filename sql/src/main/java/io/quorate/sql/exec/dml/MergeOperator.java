@@ -9,7 +9,10 @@ import io.quorate.region.api.RowLock;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.spill.Account;
+import io.quorate.sql.exec.spill.HeapSize;
 import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
@@ -45,22 +48,52 @@ public final class MergeOperator extends ChangeOperator {
 
     @Override
     void change() {
-        HeldRows rows = frame().run().hold(input);
         RowWriter writer = new RowWriter(node.table(), frame());
-        Set<ByteSlice> taken = new HashSet<>();
-        List<Change> changes = new ArrayList<>();
-        for (@Nullable Object[] row : rows) {
-            Cancellation.step();
-            PlanNode.MergeBranch branch = branchOf(row);
-            Change change = branch == null ? null : prepare(branch.action(), row, writer);
-            if (change != null) {
-                refuseSecond(change.oldKey(), taken);
-                changes.add(change);
+        Workspace workspace = frame().run().workspace();
+        try (HeldRows changes = workspace.holdRows();
+                Account takenKeys = workspace.spillable()) {
+            Set<ByteSlice> taken = new HashSet<>();
+            try (HeldRows rows = frame().run().hold(input)) {
+                for (@Nullable Object[] row : rows) {
+                    Cancellation.step();
+                    PlanNode.MergeBranch branch = branchOf(row);
+                    Change change = branch == null ? null : prepare(branch.action(), row, writer);
+                    if (change != null) {
+                        refuseSecond(change.oldKey(), taken);
+                        takenKeys.take(
+                                change.oldKey() == null
+                                        ? 0
+                                        : HeapSize.of(change.oldKey()) + HeapSize.MAP_ENTRY);
+                        changes.add(flatten(change));
+                    }
+                }
             }
+            lock(new ArrayList<>(taken));
+            carryOut(changes, writer);
         }
-        lock(new ArrayList<>(taken));
-        carryOut(changes, writer);
-        rows.close();
+    }
+
+    /// As one row that can spill: both keys, the old row and the new row.
+    private @Nullable Object[] flatten(Change change) {
+        @Nullable Object[] flat = new Object[2 + 2 * width];
+        flat[0] = change.oldKey();
+        flat[1] = change.newKey();
+        if (change.oldRow() != null) {
+            System.arraycopy(change.oldRow(), 0, flat, 2, width);
+        }
+        if (change.newRow() != null) {
+            System.arraycopy(change.newRow(), 0, flat, 2 + width, width);
+        }
+        return flat;
+    }
+
+    private Change changeOf(@Nullable Object[] flat) {
+        Cancellation.step();
+        return new Change(
+                (ByteSlice) flat[0],
+                flat[0] == null ? null : Arrays.copyOfRange(flat, 2, 2 + width),
+                (ByteSlice) flat[1],
+                flat[1] == null ? null : Arrays.copyOfRange(flat, 2 + width, flat.length));
     }
 
     private PlanNode.@Nullable MergeBranch branchOf(@Nullable Object[] row) {
@@ -130,8 +163,9 @@ public final class MergeOperator extends ChangeOperator {
     }
 
     /// What goes, goes before what comes, so that rows may take over keys.
-    private void carryOut(List<Change> changes, RowWriter writer) {
-        for (Change change : changes) {
+    private void carryOut(HeldRows changes, RowWriter writer) {
+        for (@Nullable Object[] flat : changes) {
+            Change change = changeOf(flat);
             if (change.oldKey() == null || change.oldRow() == null) {
                 continue;
             }
@@ -142,7 +176,8 @@ public final class MergeOperator extends ChangeOperator {
                         change.oldKey(), change.oldRow(), change.newKey(), change.newRow());
             }
         }
-        for (Change change : changes) {
+        for (@Nullable Object[] flat : changes) {
+            Change change = changeOf(flat);
             if (change.newKey() != null && change.newRow() != null) {
                 if (change.oldKey() == null || change.oldRow() == null) {
                     writer.insert(change.newKey(), change.newRow());

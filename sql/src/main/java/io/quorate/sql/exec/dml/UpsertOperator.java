@@ -153,6 +153,11 @@ public final class UpsertOperator extends ChangeOperator {
     private void learn(List<Proposal> batch) {
         knownRows.clear();
         knownRowBytes = 0;
+        if (!conflict.updates()) {
+            // Rows that exist are not locked, so write memory does not limit how many keys would
+            // gather here.
+            known.clear();
+        }
         SortedMap<ByteSlice, IndexDescriptor> open = new TreeMap<>();
         for (Proposal proposal : batch) {
             for (int i = 0; i < proposal.arbiterKeys().size(); i++) {

@@ -128,6 +128,14 @@ final class LargeValuesTest {
         String upsert = "INSERT INTO wide SELECT generate_series(1, 46) ON CONFLICT ";
         expect(upsert + "DO NOTHING RETURNING id", "46");
         expect(upsert + "(id) DO UPDATE SET k = -wide.k; " + count + "wide WHERE k = -id", "45");
+        expect(
+                "MERGE INTO wide USING generate_series(1, 50) g ON id = g WHEN MATCHED THEN UPDATE SET k = -g; "
+                        + count
+                        + "wide WHERE k = -id",
+                "45");
+        expect(
+                "INSERT INTO small SELECT i % 700 FROM generate_series(1, 2000) i ON CONFLICT DO NOTHING; SELECT count(*) FROM small",
+                "700");
         expect("DELETE FROM wide; SELECT count(*) FROM wide", "0");
     }
 
