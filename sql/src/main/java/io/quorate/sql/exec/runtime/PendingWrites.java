@@ -3,11 +3,13 @@ package io.quorate.sql.exec.runtime;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.InternalTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction whose writes wait until [#write]: a statement may change rows in several places, and all
 /// of its parts are to see the rows as they were before it.
-final class PendingWrites implements Transaction {
+final class PendingWrites implements InternalTransaction {
     /// What a waiting write takes besides its key and value.
     private static final long WRITE_BYTES = 160;
 
@@ -80,6 +82,71 @@ final class PendingWrites implements Transaction {
     }
 
     @Override
+    public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
+        later(key, value, () -> transaction.overwrite(key, value, readAt));
+    }
+
+    @Override
+    public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        later(key, value, () -> transaction.writeWithRow(key, value, rowKey));
+    }
+
+    /// Never: the statement has several parts, which must read one snapshot.
+    @Override
+    public boolean prefetchNewest(ByteSlice key) {
+        return false;
+    }
+
+    /// Never: the rows of one part may depend on what another returns, so its condition is not fixed.
+    @Override
+    public boolean mayLeaveOut(ByteSlice key, RowLock mode) {
+        return false;
+    }
+
+    /// None: a view of the transaction would lack the writes that still wait.
+    @Override
+    public @Nullable View view() {
+        return null;
+    }
+
+    // The rest is forwarded. Reads do not see the writes that wait.
+
+    @Override
+    public @Nullable Timestamp startedAt() {
+        return transaction.startedAt();
+    }
+
+    @Override
+    public void runRestartable(int attempt, Runnable statement) {
+        transaction.runRestartable(attempt, statement);
+    }
+
+    @Override
+    public void setLockTimeout(long millis) {
+        transaction.setLockTimeout(millis);
+    }
+
+    @Override
+    public void setFollowerReads(boolean allowed) {
+        transaction.setFollowerReads(allowed);
+    }
+
+    @Override
+    public void excludeFromValidation(KeyRange range) {
+        transaction.excludeFromValidation(range);
+    }
+
+    @Override
+    public void waitOnBehalfOf(Transaction parent) {
+        transaction.waitOnBehalfOf(parent);
+    }
+
+    @Override
+    public void dependOn(Timestamp commit) {
+        transaction.dependOn(commit);
+    }
+
+    @Override
     public Timestamp start() {
         return transaction.start();
     }
@@ -117,6 +184,11 @@ final class PendingWrites implements Transaction {
     @Override
     public @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> wanted, long bytesMax) {
         return transaction.tryGetAll(wanted, bytesMax);
+    }
+
+    @Override
+    public List<@Nullable List<KeyValue>> scanEach(List<KeyRange> ranges, int rowsMax) {
+        return transaction.scanEach(ranges, rowsMax);
     }
 
     @Override

@@ -1,0 +1,102 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.RowLock;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.Transaction.LatestRow;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.WriteHorizon;
+import io.quorate.txn.internal.InternalTransaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a cursor reads after its statement has ended: that statement's snapshot, and the writes up to then.
+final class CursorView implements InternalTransaction.InternalView {
+    private final Isolation isolation;
+    private final Snapshots snapshots;
+    private final MutationBuffer buffer;
+    private final TransactionLocks locks;
+    private final TransactionReads reads;
+    private final RowLocking locking;
+    private final StatementView.Snapshot snapshot;
+    private final WriteHorizon horizon;
+
+    CursorView(
+            Isolation isolation,
+            Snapshots snapshots,
+            MutationBuffer buffer,
+            TransactionLocks locks,
+            TransactionReads reads,
+            RowLocking locking) {
+        this.isolation = isolation;
+        this.snapshots = snapshots;
+        this.buffer = buffer;
+        this.locks = locks;
+        this.reads = reads;
+        this.locking = locking;
+        this.snapshot = snapshots.snapshot();
+        this.horizon = buffer.horizon();
+    }
+
+    @Override
+    public void read(Runnable action) {
+        buffer.hideSince(horizon.mark());
+        try {
+            snapshots.<@Nullable Void>at(
+                    snapshot,
+                    () -> {
+                        action.run();
+                        return null;
+                    });
+        } finally {
+            buffer.hideNothing();
+        }
+    }
+
+    @Override
+    public @Nullable LatestRow lock(ByteSlice key, WaitPolicy wait) {
+        return lock(key, RowLock.UPDATE, wait);
+    }
+
+    @Override
+    public @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait) {
+        if (buffer.isWrittenSince(key, horizon.mark())) {
+            return null;
+        }
+        // A later statement may have locked a version that the view does not see.
+        boolean refresh = isolation == Isolation.READ_COMMITTED && locks.held(key) != null;
+        while (true) {
+            boolean refreshes = refresh;
+            try {
+                return snapshots.<@Nullable LatestRow>at(
+                        snapshot, () -> tryLock(key, mode, wait, refreshes));
+            } catch (QuorateException error) {
+                if (error.code() != ErrorCode.NEWER_ROW) {
+                    throw error;
+                }
+                Cancellation.check();
+                refresh = true;
+            }
+        }
+    }
+
+    /// @param refresh whether to lock at a new snapshot instead of the cursor's
+    private @Nullable LatestRow tryLock(
+            ByteSlice key, RowLock mode, WaitPolicy wait, boolean refresh) {
+        ByteSlice seen = refresh ? reads.get(key) : null;
+        if (refresh) {
+            snapshots.renew();
+        }
+        LockedRow row = locking.lock(List.of(key), mode, wait).getFirst();
+        ByteSlice value =
+                mode == RowLock.KEY_SHARE && row.value() != null ? reads.get(key) : row.value();
+        return row.skipped() || value == null
+                ? null
+                : new LatestRow(value, refresh && !value.equals(seen));
+    }
+}

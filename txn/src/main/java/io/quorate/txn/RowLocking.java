@@ -1,0 +1,192 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.read.LockedRows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Locks rows for statements: decides which keys need a request and at what timestamp, and returns the locked values.
+/// [TransactionLocks] keeps what is held.
+final class RowLocking {
+    /// Deferred locks are taken when there are this many, or else at the end of the statement.
+    private static final int DEFERRED_MAX = 1 << 15;
+
+    private final Services services;
+    private final TransactionOptions options;
+    private final TransactionLifetime lifetime;
+    private final Snapshots snapshots;
+    private final MutationBuffer buffer;
+    private final TransactionLocks locks;
+    private final TransactionReads reads;
+
+    /// The locks that the running statement has yet to take: on what it inserted, and where it changed a key.
+    private final SortedMap<ByteSlice, RowLock> deferred = new TreeMap<>();
+
+    RowLocking(
+            Services services,
+            TransactionOptions options,
+            TransactionLifetime lifetime,
+            Snapshots snapshots,
+            MutationBuffer buffer,
+            TransactionLocks locks,
+            TransactionReads reads) {
+        this.services = services;
+        this.options = options;
+        this.lifetime = lifetime;
+        this.snapshots = snapshots;
+        this.buffer = buffer;
+        this.locks = locks;
+        this.reads = reads;
+    }
+
+    boolean isPessimistic() {
+        return options.lockMode() == LockMode.PESSIMISTIC && !options.autocommit();
+    }
+
+    List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        lifetime.checkWritable();
+        SortedSet<ByteSlice> fresh = new TreeSet<>();
+        SortedSet<ByteSlice> fromSnapshot = new TreeSet<>();
+        for (ByteSlice key : keys) {
+            if (!isPessimistic()) {
+                locks.note(key, mode, snapshots.timestamp());
+            }
+            (isPessimistic() && !locks.holds(key, mode) ? fresh : fromSnapshot).add(key);
+        }
+        Map<ByteSlice, LockedRow> taken =
+                fresh.isEmpty()
+                        ? Map.of()
+                        : locks.take(fresh, new HeldLock(mode, snapshots.timestamp()), wait, null);
+        // A stale run goes on with the values of its snapshot.
+        fresh.stream().filter(key -> !taken.containsKey(key)).forEach(fromSnapshot::add);
+        // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
+        // there either.
+        ValueBudget budget = ValueBudget.ofLocks();
+        Map<ByteSlice, ByteSlice> values =
+                fromSnapshot.isEmpty()
+                        ? Map.of()
+                        : snapshots
+                                .unvalidatedReader()
+                                .getAll(new ArrayList<>(fromSnapshot), budget);
+        List<LockedRow> inOrder = new ArrayList<>(keys.size());
+        for (ByteSlice key : keys) {
+            LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
+            if (row.value() == null) {
+                // KEY SHARE does not keep an absent row from being inserted.
+                reads.countAsRead(key);
+            }
+            Write own = buffer.get(key);
+            inOrder.add(
+                    own != null && !row.skipped()
+                            ? new LockedRow(false, budget.keep(own.value()))
+                            : row);
+        }
+        return new LockedRows(keys, inOrder, mode, this::lockedValue);
+    }
+
+    private @Nullable ByteSlice lockedValue(ByteSlice key) {
+        Write own = buffer.get(key);
+        return own != null ? own.value() : snapshots.unvalidatedReader().get(key);
+    }
+
+    @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode) {
+        lifetime.checkWritable();
+        if (!isPessimistic()) {
+            ByteSlice value = reads.get(key);
+            if (value != null) {
+                locks.note(key, mode, snapshots.timestamp());
+            }
+            return value;
+        }
+        boolean inOneStep =
+                options.isolation() == Isolation.READ_COMMITTED
+                        && buffer.get(key) == null
+                        && locks.held(key) == null;
+        if (!inOneStep) {
+            return reads.get(key) == null
+                    ? null
+                    : lock(List.of(key), mode, WaitPolicy.WAIT).getFirst().value();
+        }
+        // The lock is raised to the version that it finds. No commit appears below it afterwards,
+        // so it must not be older than the statement's table locks.
+        Timestamp read = snapshots.timestampIfChosen();
+        Timestamp least =
+                read == null ? Timestamp.max(lifetime.start(), services.oracle().lastSeen()) : read;
+        ByteSlice value = locks.takeNewest(key, new HeldLock(mode, least));
+        snapshots.countKeyRead();
+        HeldLock held = locks.held(key);
+        if (held != null && held.since().isAfter(least)) {
+            snapshots.markAheadOfOracle();
+            snapshots.renew();
+        }
+        return value;
+    }
+
+    void changesKeyOf(ByteSlice key) {
+        lifetime.checkWritable();
+        if (isPessimistic()) {
+            defer(key, RowLock.UPDATE);
+        } else {
+            locks.note(key, RowLock.UPDATE, snapshots.timestamp());
+        }
+    }
+
+    void defer(ByteSlice key, RowLock mode) {
+        if (!locks.holds(key, mode)) {
+            deferred.merge(key, mode, RowLock::orStronger);
+            if (deferred.size() >= DEFERRED_MAX) {
+                takeDeferred();
+            }
+        }
+    }
+
+    /// Takes the deferred locks, the keys of a region in one request.
+    void takeDeferred() {
+        if (deferred.isEmpty()) {
+            return;
+        }
+        for (RowLock mode : List.of(RowLock.NO_KEY_UPDATE, RowLock.UPDATE)) {
+            List<ByteSlice> absent = new ArrayList<>();
+            List<ByteSlice> others = new ArrayList<>();
+            deferred.forEach((key, wanted) -> {
+                if (wanted == mode && !locks.holds(key, mode)) {
+                    (buffer.mustNotExist(key) ? absent : others).add(key);
+                }
+            });
+            if (!absent.isEmpty()) {
+                locks.take(
+                        absent,
+                        new HeldLock(mode, snapshots.timestamp()),
+                        WaitPolicy.WAIT,
+                        key -> reads.duplicateOf(key, options.autocommit()));
+            }
+            if (!others.isEmpty()) {
+                locks.take(
+                        others, new HeldLock(mode, snapshots.timestamp()), WaitPolicy.WAIT, null);
+            }
+        }
+        deferred.clear();
+    }
+
+    /// The writes that needed the deferred locks are rolled back.
+    void discardDeferred() {
+        deferred.clear();
+    }
+}

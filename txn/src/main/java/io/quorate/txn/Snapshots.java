@@ -1,0 +1,179 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.read.ReadSet;
+import io.quorate.txn.read.SnapshotReader;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Owns a transaction's [StatementView]. Code that needs a timestamp or a reader asks [#snapshot], which chooses one if
+/// need be, under the transaction's hold on garbage collection. Only [#renew] gives a snapshot up.
+///
+/// Timestamps are drawn as late as possible: the start with the first statement, a READ COMMITTED snapshot with the
+/// first read of its statement. While a transaction only reads newest versions, it draws none.
+final class Snapshots {
+    private final Services services;
+    private final TransactionLifetime lifetime;
+    private final boolean isPerStatement;
+
+    /// Null unless the commit validates reads.
+    private final @Nullable ReadSet readSet;
+
+    private final LongAdder keysRead = new LongAdder();
+
+    private StatementView view = StatementView.INITIAL;
+
+    /// Also read by threads that fetch ahead.
+    private volatile boolean followerReads;
+
+    private boolean isAheadOfOracle;
+
+    Snapshots(
+            Services services,
+            Isolation isolation,
+            TransactionLifetime lifetime,
+            @Nullable ReadSet readSet) {
+        this.services = services;
+        this.lifetime = lifetime;
+        this.isPerStatement = isolation == Isolation.READ_COMMITTED;
+        this.readSet = readSet;
+    }
+
+    /// The statement's snapshot, which is chosen now if it has none.
+    StatementView.Snapshot snapshot() {
+        if (view instanceof StatementView.Snapshot chosen) {
+            return chosen;
+        }
+        if (!isPerStatement) {
+            return choose(lifetime.transactionSnapshot());
+        }
+        return choose(lifetime.hasStarted() ? services.oracle().next() : lifetime.start());
+    }
+
+    Timestamp timestamp() {
+        return snapshot().timestamp();
+    }
+
+    SnapshotReader reader() {
+        return snapshot().reader();
+    }
+
+    /// Reads the snapshot without adding to what a SERIALIZABLE commit validates.
+    SnapshotReader unvalidatedReader() {
+        return readSet == null ? reader() : newReader(timestamp(), null);
+    }
+
+    /// The timestamp of the statement's snapshot; null if it has none. Draws none.
+    @Nullable Timestamp timestampIfChosen() {
+        return view instanceof StatementView.Snapshot chosen ? chosen.timestamp() : null;
+    }
+
+    /// Reads at a timestamp. Unless it is this transaction's own, the caller holds garbage collection back.
+    StatementView.Snapshot choose(Timestamp timestamp) {
+        StatementView.Snapshot chosen =
+                new StatementView.Snapshot(timestamp, newReader(timestamp, readSet));
+        view = chosen;
+        return chosen;
+    }
+
+    /// At READ COMMITTED, makes later reads see all that has committed by now. At every level it starts the transaction,
+    /// unless that [is put off][#isStartDeferred].
+    void renew() {
+        if (!lifetime.hasStarted() && !isStartDeferred()) {
+            Timestamp start = lifetime.start();
+            if (isPerStatement) {
+                choose(start);
+            }
+        } else if (isPerStatement) {
+            view = StatementView.UNCHOSEN;
+        }
+    }
+
+    /// Whether statements have run, and none of them needed a timestamp.
+    boolean isStartDeferred() {
+        return !lifetime.hasStarted()
+                && switch (view) {
+                    case StatementView.Unchosen _, StatementView.Newest _ -> true;
+                    case StatementView.Initial _, StatementView.Snapshot _ -> false;
+                };
+    }
+
+    /// Runs an action at an earlier snapshot of this transaction, and then returns to the present view.
+    <T extends @Nullable Object> T at(StatementView.Snapshot earlier, Supplier<T> action) {
+        StatementView outer = view;
+        view = earlier;
+        try {
+            return action.get();
+        } finally {
+            view = outer;
+        }
+    }
+
+    /// The committed value of a key in the view.
+    @Nullable ByteSlice get(ByteSlice key) {
+        return view instanceof StatementView.Newest newest && newest.key().equals(key)
+                ? newest.value()
+                : reader().get(key);
+    }
+
+    /// See [Transaction#prefetchNewest].
+    ///
+    /// @param isOwnWrite whether the transaction wrote the key, so that there is nothing to fetch
+    boolean chooseNewest(ByteSlice key, boolean isOwnWrite) {
+        if (!isPerStatement || view instanceof StatementView.Snapshot || followerReads) {
+            return false;
+        }
+        if (isOwnWrite) {
+            view = StatementView.UNCHOSEN;
+            return true;
+        }
+        List<@Nullable ByteSlice> newest =
+                SnapshotReader.newest(services.calls(), key, services.oracle().lastSeen());
+        if (newest == null) {
+            return false;
+        }
+        countKeyRead();
+        view = new StatementView.Newest(key, newest.getFirst());
+        markAheadOfOracle();
+        return true;
+    }
+
+    /// Records that the transaction read, locked or depends on a version that may be newer than every timestamp it drew.
+    void markAheadOfOracle() {
+        isAheadOfOracle = true;
+    }
+
+    boolean isAheadOfOracle() {
+        return isAheadOfOracle;
+    }
+
+    void setFollowerReads(boolean allowed) {
+        followerReads = allowed;
+    }
+
+    /// Counts a key that was read without a reader.
+    void countKeyRead() {
+        keysRead.increment();
+    }
+
+    long keysRead() {
+        return keysRead.sum();
+    }
+
+    private SnapshotReader newReader(Timestamp snapshot, @Nullable ReadSet recorded) {
+        Supplier<Timestamp> source =
+                services.faults().readLatest() ? services.oracle()::next : () -> snapshot;
+        return new SnapshotReader(
+                services.calls(),
+                services.resolver(),
+                source,
+                keysRead,
+                () -> followerReads,
+                recorded);
+    }
+}

@@ -1,0 +1,169 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.commit.AbortReason;
+import io.quorate.txn.commit.CommitLimit;
+import io.quorate.txn.commit.CommitOutcome;
+import io.quorate.txn.commit.CommitPlan;
+import io.quorate.txn.lock.Conflicts;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Commits or rolls back a transaction: makes its [CommitPlan], turns the outcome into a timestamp or an error, and
+/// releases what the transaction held.
+final class TransactionEnd {
+    private final Services services;
+    private final TransactionOptions options;
+    private final TransactionLifetime lifetime;
+    private final Snapshots snapshots;
+    private final MutationBuffer buffer;
+    private final TransactionLocks locks;
+    private final TransactionReads reads;
+    private final TransactionWrites writes;
+
+    TransactionEnd(
+            Services services,
+            TransactionOptions options,
+            TransactionLifetime lifetime,
+            Snapshots snapshots,
+            MutationBuffer buffer,
+            TransactionLocks locks,
+            TransactionReads reads,
+            TransactionWrites writes) {
+        this.services = services;
+        this.options = options;
+        this.lifetime = lifetime;
+        this.snapshots = snapshots;
+        this.buffer = buffer;
+        this.locks = locks;
+        this.reads = reads;
+        this.writes = writes;
+    }
+
+    Timestamp commit(Supplier<Timestamp> maxCommit) {
+        lifetime.checkRunning();
+        CommitLimit limit = new CommitLimit(maxCommit);
+        if (buffer.isEmpty()) {
+            try {
+                locks.verify();
+                return snapshots.isStartDeferred()
+                        ? services.oracle().lastSeen()
+                        : lifetime.start();
+            } finally {
+                rollback();
+            }
+        }
+        CommitPlan plan;
+        CommitOutcome outcome;
+        try {
+            plan = plan(limit);
+            services.calls().prepareCommit(plan.mutations(), buffer.requestBytes());
+            outcome = services.committer().commit(plan);
+        } catch (QuorateException unsent) {
+            rollback();
+            throw unsent;
+        }
+        lifetime.end();
+        try {
+            return switch (outcome) {
+                case CommitOutcome.Committed(Timestamp commit) -> commit;
+                case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason);
+                case CommitOutcome.Unknown(String why) -> throw unknown(plan, why);
+            };
+        } finally {
+            buffer.release();
+            reads.release();
+            lifetime.releaseHolds();
+        }
+    }
+
+    void rollback() {
+        if (!lifetime.hasEnded()) {
+            lifetime.end();
+            buffer.release();
+            if (lifetime.hasStarted()) {
+                locks.giveBackAll(lifetime.start());
+            }
+            reads.release();
+            lifetime.releaseHolds();
+        }
+    }
+
+    private CommitPlan plan(CommitLimit limit) {
+        WriteSet written = WriteSet.of(buffer, locks);
+        ByteSlice held = locks.primary();
+        ByteSlice primary = held == null ? written.keys().getFirst() : held;
+        if (services.faults().lostSecondary()) {
+            written = written.only(primary);
+        }
+        List<KeyRange> unprotected =
+                reads.toValidate(key -> buffer.has(key) || locks.protectsValue(key));
+        TransactionAge running = lifetime.age();
+        return new CommitPlan(
+                running.start(),
+                primary,
+                written.mutations(),
+                written.keys(),
+                unprotected,
+                lifetime.transactionSnapshot(),
+                commitAfter(!unprotected.isEmpty()),
+                held != null,
+                limit,
+                locks.timeoutMillis(),
+                running::millis);
+    }
+
+    /// What the commit has to lie after. A region that computes it goes just past what it is told. That needs a fresh
+    /// timestamp if the transaction spans statements: a snapshot taken between them, which has read other regions only,
+    /// must not see the commit. It also does after a lock on a computed version: the oracle would not know of a commit
+    /// that goes just past another computed one.
+    ///
+    /// @param validates whether the commit timestamp comes from the oracle in any case
+    private Timestamp commitAfter(boolean validates) {
+        return !validates && (snapshots.isAheadOfOracle() || !options.autocommit())
+                ? services.oracle().next()
+                : latestForUpdate();
+    }
+
+    private Timestamp latestForUpdate() {
+        Timestamp read = snapshots.timestampIfChosen();
+        Timestamp latest = read == null ? lifetime.start() : Timestamp.max(lifetime.start(), read);
+        return Timestamp.max(
+                Timestamp.max(latest, writes.readElsewhere()), locks.latestForUpdate());
+    }
+
+    private QuorateException errorOf(AbortReason reason) {
+        boolean rerun = options.autocommit();
+        return switch (reason) {
+            case AbortReason.Conflict _ -> Conflicts.newerRow(rerun);
+            case AbortReason.ReadChanged _ -> Conflicts.readChanged(rerun);
+            case AbortReason.Exists(ByteSlice key) -> reads.duplicateOf(key, rerun);
+            case AbortReason.RolledBack(String why) -> Conflicts.rolledBack(why, rerun);
+            case AbortReason.SchemaChanged() ->
+                    Conflicts.rolledBack("a table it uses was altered meanwhile", false);
+            case AbortReason.Failed(QuorateException error) ->
+                    rerun && error.code() == ErrorCode.DEADLOCK_DETECTED
+                            ? Conflicts.rolledBack(error.message(), true)
+                            : error;
+            case AbortReason.Unreachable _ when Cancellation.isWanted() -> Cancellation.error();
+            case AbortReason.Unreachable(String why) ->
+                    Conflicts.rolledBack("a region did not answer (" + why + ")", false);
+        };
+    }
+
+    private static QuorateException unknown(CommitPlan plan, String why) {
+        String token = new OutcomeToken(plan.start(), plan.primary()).text();
+        return new QuorateException(
+                        ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
+                        "whether the transaction committed is not known: " + why)
+                .withDetail(token)
+                .withHint("Ask later with SELECT quorate_txn_status('" + token + "').");
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.txn;
+
+import io.quorate.common.env.Clock;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/// When a transaction started and whether it has ended. A start timestamp is only handed out together with a hold on
+/// garbage collection, which lasts until [#releaseHolds].
+final class TransactionLifetime {
+    private final Services services;
+    private final boolean readOnly;
+
+    /// Null until the start timestamp is drawn. Any thread may read it, and `ended`.
+    private volatile @Nullable TransactionAge age;
+
+    private volatile boolean ended;
+
+    /// A snapshot from before the start, which has a hold of its own.
+    private @Nullable Timestamp imported;
+
+    TransactionLifetime(Services services, boolean readOnly) {
+        this.services = services;
+        this.readOnly = readOnly;
+    }
+
+    /// Draws the start timestamp if there is none yet.
+    Timestamp start() {
+        return age().start();
+    }
+
+    /// Draws the start timestamp if there is none yet.
+    TransactionAge age() {
+        if (age != null) {
+            return age;
+        }
+        checkRunning();
+        return startAt(services.oracle().next());
+    }
+
+    TransactionAge startAt(Timestamp start) {
+        Clock clock = services.env().clock();
+        TransactionAge begun = new TransactionAge(services.oracle(), clock, start, clock.nanos());
+        age = begun;
+        services.running().began(start);
+        return begun;
+    }
+
+    boolean hasStarted() {
+        return age != null;
+    }
+
+    /// See [Transaction#startedAt].
+    @Nullable Timestamp startedAt() {
+        TransactionAge begun = age;
+        return begun == null || ended ? null : begun.start();
+    }
+
+    void importSnapshot(Timestamp snapshot) {
+        imported = snapshot;
+        services.running().began(snapshot);
+    }
+
+    /// What all statements read above READ COMMITTED: the imported snapshot, or else the start timestamp.
+    Timestamp transactionSnapshot() {
+        return imported == null ? start() : imported;
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    void end() {
+        ended = true;
+    }
+
+    /// Lets garbage collection pass the transaction's snapshots. Call it once, after [#end].
+    void releaseHolds() {
+        if (age != null) {
+            services.running().ended(age.start());
+        }
+        if (imported != null) {
+            services.running().ended(imported);
+        }
+    }
+
+    void checkRunning() {
+        if (ended) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TRANSACTION_STATE, "the transaction is over");
+        }
+    }
+
+    void checkWritable() {
+        checkRunning();
+        if (readOnly) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION, "the transaction is read-only");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.api.Transaction.RowCursor;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.MutationBuffer.Write;
+import io.quorate.txn.call.ValueBudget;
+import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.ProgramPieces;
+import io.quorate.txn.read.ReadSet;
+import io.quorate.txn.read.SnapshotCursor;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The reads of a transaction: its statement's view with its own writes on top. A SERIALIZABLE transaction also records
+/// them for its commit to validate.
+final class TransactionReads {
+    private final Services services;
+    private final TransactionLifetime lifetime;
+    private final Snapshots snapshots;
+    private final MutationBuffer buffer;
+    private final @Nullable ReadSet readSet;
+
+    /// @param readSet null unless the commit validates reads
+    TransactionReads(
+            Services services,
+            TransactionLifetime lifetime,
+            Snapshots snapshots,
+            MutationBuffer buffer,
+            @Nullable ReadSet readSet) {
+        this.services = services;
+        this.lifetime = lifetime;
+        this.snapshots = snapshots;
+        this.buffer = buffer;
+        this.readSet = readSet;
+    }
+
+    @Nullable ByteSlice get(ByteSlice key) {
+        lifetime.checkRunning();
+        Write own = buffer.get(key);
+        return own != null ? own.value() : snapshots.get(key);
+    }
+
+    Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
+        lifetime.checkRunning();
+        SortedSet<ByteSlice> unwritten = new TreeSet<>();
+        for (ByteSlice key : keys) {
+            if (!buffer.shows(key)) {
+                unwritten.add(key);
+            }
+        }
+        Map<ByteSlice, ByteSlice> found =
+                unwritten.isEmpty()
+                        ? Map.of()
+                        : snapshots.reader().getAll(new ArrayList<>(unwritten), budget);
+        Map<ByteSlice, ByteSlice> values = LinkedHashMap.newLinkedHashMap(keys.size());
+        for (ByteSlice key : keys) {
+            Write own = buffer.get(key);
+            ByteSlice value = own != null ? budget.keep(own.value()) : found.get(key);
+            if (budget.isStopped()) {
+                break;
+            }
+            if (value != null) {
+                values.put(key, value);
+            }
+        }
+        return values;
+    }
+
+    RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
+        lifetime.checkRunning();
+        return new SnapshotCursor(
+                snapshots.reader(), range, reverse, expectedRows, buffer.scan(range, reverse));
+    }
+
+    @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
+        lifetime.checkRunning();
+        return ranges.stream().anyMatch(buffer::hasWritesIn)
+                ? null
+                : new ProgramPieces(services.env(), snapshots.reader(), ranges, program);
+    }
+
+    void countAsRead(KeyRange range) {
+        if (readSet != null) {
+            readSet.addDeclared(range);
+        }
+    }
+
+    void countAsRead(ByteSlice key) {
+        if (readSet != null) {
+            readSet.add(key);
+        }
+    }
+
+    /// A rollback to a savepoint released the key's lock. The client has seen the row, and nothing protects it any more.
+    void countUnlocked(ByteSlice key) {
+        if (readSet != null) {
+            readSet.addUncounted(key);
+        }
+    }
+
+    void excludeFromValidation(KeyRange range) {
+        if (readSet != null) {
+            readSet.exclude(range);
+        }
+    }
+
+    /// The spans that the commit has to validate.
+    List<KeyRange> toValidate(Predicate<ByteSlice> isProtected) {
+        return readSet == null ? List.of() : readSet.without(isProtected);
+    }
+
+    /// The error for an inserted key that exists. That it exists is a read: if a SERIALIZABLE transaction has seen it
+    /// absent, no serial order has both answers.
+    QuorateException duplicateOf(ByteSlice key, boolean autocommit) {
+        if (readSet != null && readSet.contains(key) && snapshots.reader().get(key) == null) {
+            return Conflicts.readChanged(autocommit);
+        }
+        countAsRead(key);
+        return Check.present(buffer.duplicateOf(key), "only an inserted key must not exist");
+    }
+
+    void release() {
+        if (readSet != null) {
+            readSet.release();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.HeldLock;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.MutationBuffer.Write;
+import org.jspecify.annotations.Nullable;
+
+/// Buffers a transaction's writes, each with its *floor*: the timestamp after which another transaction's version of the
+/// key is a conflict.
+final class TransactionWrites {
+    private final Services services;
+    private final TransactionOptions options;
+    private final TransactionLifetime lifetime;
+    private final Snapshots snapshots;
+    private final MutationBuffer buffer;
+    private final TransactionLocks locks;
+    private final RowLocking locking;
+
+    /// The latest timestamp given to [#overwrite].
+    private Timestamp readElsewhere = Timestamp.ZERO;
+
+    TransactionWrites(
+            Services services,
+            TransactionOptions options,
+            TransactionLifetime lifetime,
+            Snapshots snapshots,
+            MutationBuffer buffer,
+            TransactionLocks locks,
+            RowLocking locking) {
+        this.services = services;
+        this.options = options;
+        this.lifetime = lifetime;
+        this.snapshots = snapshots;
+        this.buffer = buffer;
+        this.locks = locks;
+        this.locking = locking;
+    }
+
+    void put(ByteSlice key, ByteSlice value) {
+        lifetime.checkWritable();
+        write(key, value);
+    }
+
+    void delete(ByteSlice key) {
+        lifetime.checkWritable();
+        write(key, null);
+        if (locks.held(key) != null) {
+            locking.defer(key, RowLock.UPDATE);
+        }
+    }
+
+    void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
+        lifetime.checkWritable();
+        buffer.put(key, value, null, readAt);
+        readElsewhere = Timestamp.max(readElsewhere, readAt);
+    }
+
+    void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        HeldLock row = locks.held(rowKey);
+        if (options.isolation() != Isolation.READ_COMMITTED
+                || snapshots.timestampIfChosen() != null
+                || row == null
+                || !row.mode().covers(RowLock.NO_KEY_UPDATE)
+                || locks.held(key) != null) {
+            if (value == null) {
+                delete(key);
+            } else {
+                put(key, value);
+            }
+            return;
+        }
+        lifetime.checkWritable();
+        // The key's last writer wrote the row too, or was a backfill that ended before this node
+        // learned of its index.
+        Timestamp floor = Timestamp.max(row.since(), services.oracle().lastSeen());
+        Write before = buffer.get(key);
+        buffer.put(
+                key,
+                value,
+                before == null ? null : before.duplicate(),
+                before == null ? floor : Timestamp.min(before.floor(), floor));
+    }
+
+    /// A key that must not exist at commit must still not, whatever is written over it.
+    private void write(ByteSlice key, @Nullable ByteSlice value) {
+        Write before = buffer.get(key);
+        HeldLock held = locks.held(key);
+        Timestamp floor =
+                held == null || held.mode() == RowLock.KEY_SHARE ? floorOver(before) : held.since();
+        noteReplaced(key, before);
+        buffer.put(key, value, before == null ? null : before.duplicate(), floor);
+    }
+
+    /// A put over this transaction's deletion replaces the row, which must still conflict with KEY SHARE. In
+    /// pessimistic mode the deletion has seen to that.
+    private void noteReplaced(ByteSlice key, @Nullable Write before) {
+        if (!locking.isPessimistic() && before != null && before.value() == null) {
+            locks.note(key, RowLock.UPDATE, before.floor());
+        }
+    }
+
+    /// The floor of an unlocked key. What this transaction wrote there before came from an
+    /// older snapshot, and the new value comes from that.
+    private Timestamp floorOver(@Nullable Write before) {
+        return before == null
+                ? snapshots.timestamp()
+                : Timestamp.min(before.floor(), snapshots.timestamp());
+    }
+
+    void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
+        lifetime.checkWritable();
+        Write before = buffer.get(key);
+        if (before != null && before.value() != null) {
+            throw duplicate.of(key, value);
+        }
+        // A row that this transaction deleted is one that it knows to exist.
+        DuplicateError atCommit = before == null ? duplicate : before.duplicate();
+        if (before == null
+                && locks.holds(key, RowLock.NO_KEY_UPDATE)
+                && snapshots.reader().get(key) != null) {
+            throw duplicate.of(key, value);
+        }
+        noteReplaced(key, before);
+        boolean isLocked = locks.holds(key, RowLock.NO_KEY_UPDATE);
+        buffer.put(
+                key,
+                value,
+                atCommit,
+                before != null && isLocked ? before.floor() : floorOver(before));
+        if (locking.isPessimistic()) {
+            locking.defer(key, RowLock.NO_KEY_UPDATE);
+        }
+    }
+
+    Timestamp readElsewhere() {
+        return readElsewhere;
+    }
+}

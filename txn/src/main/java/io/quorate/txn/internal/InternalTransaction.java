@@ -1,0 +1,78 @@
+package io.quorate.txn.internal;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.WaitPolicy;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The [Transaction] that Quorate's own classes implement. The released interface has default methods so that older
+/// implementations still compile, and most of them ignore an argument or do nothing. Here they are abstract, so the
+/// compiler reports an omission.
+///
+/// Two defaults remain, because they lose nothing: `scanEach` calls `scan`, and one `commit` calls the other.
+public interface InternalTransaction extends Transaction {
+    @Override
+    @Nullable Timestamp startedAt();
+
+    @Override
+    void runRestartable(int attempt, Runnable statement);
+
+    @Override
+    boolean mayLeaveOut(ByteSlice key, RowLock mode);
+
+    @Override
+    void setLockTimeout(long millis);
+
+    @Override
+    void setFollowerReads(boolean allowed);
+
+    @Override
+    boolean prefetchNewest(ByteSlice key);
+
+    @Override
+    @Nullable Map<ByteSlice, ByteSlice> tryGetAll(List<ByteSlice> keys, long bytesMax);
+
+    @Override
+    List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait);
+
+    @Override
+    @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode);
+
+    @Override
+    void changesKeyOf(ByteSlice key);
+
+    @Override
+    void countAsRead(KeyRange range);
+
+    @Override
+    void excludeFromValidation(KeyRange range);
+
+    @Override
+    void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt);
+
+    @Override
+    void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey);
+
+    @Override
+    @Nullable View view();
+
+    @Override
+    long keysRead();
+
+    @Override
+    void waitOnBehalfOf(Transaction parent);
+
+    @Override
+    void dependOn(Timestamp commit);
+
+    /// A [View] that cannot ignore the lock mode.
+    interface InternalView extends View {
+        @Override
+        @Nullable LatestRow lock(ByteSlice key, RowLock mode, WaitPolicy wait);
+    }
+}
