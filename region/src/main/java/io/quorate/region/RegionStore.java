@@ -29,11 +29,11 @@ import io.quorate.region.api.RegionStatus;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StaleSnapshot;
 import io.quorate.region.api.StorageEngine;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.ReadIndexRequest;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.Deadline;
@@ -137,8 +137,9 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         throttle = new WriteThrottle(env, monitor::backlog);
         sweepLoop = new SweepLoop(env, replicas::get);
         reclaimLoop = new ReclaimLoop(env, engine);
-        MemoCache memos = new MemoCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
-        env.metrics().gauge("quorate_region_memo_bytes", memos::bytes);
+        ColumnCache columnCache =
+                new ColumnCache(env.clock(), options.memoBytesMax(), options.memoKeysMin());
+        env.metrics().gauge("quorate_region_memo_bytes", columnCache::bytes);
         RowCache rowCache = new RowCache(options.rowCacheBytesMax());
         env.metrics().gauge("quorate_region_row_cache_bytes", rowCache::bytes);
         context =
@@ -148,7 +149,7 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                         oracle,
                         faults,
                         programs,
-                        memos,
+                        columnCache,
                         rowCache,
                         ReplicaMetrics.of(env.metrics()),
                         new ComingAndGoing(),

@@ -5,8 +5,8 @@ package io.quorate.region;
 /// @param flushIntervalNanos unflushed changes older than this are flushed, so that the log may go
 /// @param flushBytes as many unflushed bytes are flushed at once
 /// @param garbageMin fewer records written are worth a sweep only in a region that has few
-/// @param memoBytesMax how much programs may remember of rows that do not change
-/// @param memoKeysMin fewer neighbouring keys are not remembered
+/// @param memoBytesMax the size of the column cache
+/// @param memoKeysMin the column cache takes no range with fewer keys
 /// @param rowCacheBytesMax how much there may be of rows that were read by their keys
 public record RegionStoreOptions(
         long requestTimeoutNanos,

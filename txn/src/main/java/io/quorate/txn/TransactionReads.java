@@ -11,7 +11,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.lock.Conflicts;
-import io.quorate.txn.read.ProgramPieces;
+import io.quorate.txn.read.ProgramBatches;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ final class TransactionReads {
         lifetime.checkRunning();
         return ranges.stream().anyMatch(buffer::hasWritesIn)
                 ? null
-                : new ProgramPieces(services.env(), snapshots.reader(), ranges, program);
+                : new ProgramBatches(services.env(), snapshots.reader(), ranges, program);
     }
 
     void countAsRead(KeyRange range) {

@@ -22,8 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// K1 to K16 of transactions.md §5: the coordinator dies at every single request it sends, before it
-/// arrives, after it ran, or so that it arrives long after the death. Whoever reads later finds
+/// The coordinator dies at every single request it sends, before it
+/// arrives, after it ran, or so that it arrives long after the death. A later reader finds
 /// everything or nothing, and no lock is left on what was read.
 class CoordinatorDeathTest {
     private static final List<String> KEYS = List.of("a1", "a2", "b1", "c1");
@@ -100,7 +100,7 @@ class CoordinatorDeathTest {
             Env env = cluster.env(1);
             List<Timestamp> acknowledged = new ArrayList<>();
             env.tasks().start("session", () -> acknowledged.add(transfer(cluster, options)));
-            // Longer than the first life of a lock, so that whoever comes may settle it.
+            // Longer than the first life of a lock, so that whoever comes may resolve it.
             cluster.world().runFor(Duration.ofSeconds(8));
             assertThat(killer.killed).as("killed at request %s", at).isTrue();
 

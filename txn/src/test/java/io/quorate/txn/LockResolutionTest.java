@@ -42,7 +42,7 @@ class LockResolutionTest {
     }
 
     @Test
-    void aReaderSettlesWhatACommittedTransactionLeft() {
+    void aReaderResolvesWhatACommittedTransactionLeft() {
         try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
             Promise<Boolean> late = start(cluster, 3, BEFORE, _ -> false);
             assertThat(late.isDone()).isTrue();
@@ -61,7 +61,7 @@ class LockResolutionTest {
     }
 
     @Test
-    void aReaderSettlesAllLocksOfATransactionTogether() {
+    void aReaderResolvesAllLocksOfATransactionTogether() {
         try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
             Map<String, String> rows = manyRows();
             Promise<Boolean> committed =
@@ -74,10 +74,10 @@ class LockResolutionTest {
                                             && !commit.keys().contains(PRIMARY));
             assertThat(committed.isDone()).isTrue();
             assertThat(cluster.store().locks()).hasSize(70);
-            AtomicInteger settlements = countSettlements(cluster, 0);
+            AtomicInteger resolutions = countResolutions(cluster, 0);
             assertThat(cluster.read(2, List.copyOf(rows.keySet()))).isEqualTo(rows);
             assertThat(cluster.store().locks()).isEmpty();
-            assertThat(settlements).hasValue(2);
+            assertThat(resolutions).hasValue(2);
         }
     }
 
@@ -97,18 +97,18 @@ class LockResolutionTest {
             cluster.kill(4);
             cluster.world().runFor(Duration.ofSeconds(60));
             assertThat(cluster.store().locks()).hasSize(71);
-            AtomicInteger settlements = countSettlements(cluster, 1_000);
+            AtomicInteger resolutions = countResolutions(cluster, 1_000);
             long began = cluster.env(2).clock().nanos();
             assertThat(cluster.read(2, List.copyOf(rows.keySet()))).isEmpty();
             assertThat(cluster.env(2).clock().nanos() - began).isLessThan(500_000_000);
             cluster.world().runFor(Duration.ofSeconds(5));
             assertThat(cluster.store().locks()).isEmpty();
-            assertThat(settlements).hasValueLessThan(5);
+            assertThat(resolutions).hasValueLessThan(5);
         }
     }
 
     @Test
-    void aWriterSettlesOnlyWhatIsInHisWay() {
+    void aWriterResolvesOnlyWhatIsInHisWay() {
         try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
             Promise<Boolean> committed =
                     start(
@@ -192,23 +192,23 @@ class LockResolutionTest {
         return rows;
     }
 
-    /// Starts the reader's node, whose requests to settle a whole range take so long.
-    private static AtomicInteger countSettlements(TxnWorld cluster, long rangeMillis) {
-        AtomicInteger settlements = new AtomicInteger();
+    /// Starts the reader's node, whose requests to resolve a whole range take so long.
+    private static AtomicInteger countResolutions(TxnWorld cluster, long rangeMillis) {
+        AtomicInteger resolutions = new AtomicInteger();
         cluster.start(
                 2,
                 env ->
                         request -> {
                             if (request instanceof RegionRequest.ResolveRange) {
                                 env.tasks().sleepNanos(rangeMillis * 1_000_000 + 1);
-                                settlements.incrementAndGet();
+                                resolutions.incrementAndGet();
                             } else if (request instanceof RegionRequest.ResolveLock) {
-                                settlements.incrementAndGet();
+                                resolutions.incrementAndGet();
                             }
                             return Fate.ANSWERED;
                         },
                 TxnFaults.NONE);
-        return settlements;
+        return resolutions;
     }
 
     private static void assertCommitsBesideAReader(Predicate<RegionRequest> slow) {

@@ -285,7 +285,7 @@ public sealed interface RegionRequest {
     record ScanLocks(RegionHeader header, KeyRange range, Timestamp max, int limit)
             implements RegionRequest {}
 
-    /// Lets the past go. From then on no transaction that started before `safePoint` locks or writes
+    /// Advances the safe point. From then on no transaction that started before `safePoint` locks or writes
     /// anything in the region; with `sweep`, nobody reads it as of before either, and its replicas
     /// delete what only such reads would see. Ask for that only when no region has a lock of such a
     /// transaction left. With a `safePoint` of zero it only tells how things stand. Answered by

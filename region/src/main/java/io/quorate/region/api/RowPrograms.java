@@ -18,14 +18,14 @@ public interface RowPrograms {
     /// Begins to run a program over some rows. Called by many threads.
     Run start(ByteSlice program);
 
-    /// What a run made of neighbouring rows and later ones can use in their place, as long as nobody changes
-    /// them. Immutable.
+    /// The data of a column cache entry: what a run decoded from consecutive rows. Later runs use it in their place until
+    /// the rows change. Immutable.
     interface Memo {
         /// How much memory it takes.
         long bytes();
     }
 
-    /// What a run says to a memo.
+    /// A run's answer when it is offered a memo.
     enum Recall {
         /// The memo lacks something: the run has taken nothing, and wants the rows.
         UNABLE,
@@ -54,7 +54,7 @@ public interface RowPrograms {
         /// The rows from here on may be asked for as a [#memo].
         default void beginMemo() {}
 
-        /// All rows taken since [#beginMemo]; null where the run cannot or need not remember them.
+        /// All rows taken since [#beginMemo]; null where the run cannot or need not cache them.
         ///
         /// @param earlier of the same rows; what it holds is in the new one, too
         default @Nullable Memo memo(@Nullable Memo earlier) {

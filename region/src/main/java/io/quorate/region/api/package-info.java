@@ -2,8 +2,8 @@
 ///
 /// A request names the region and the epoch it was routed by. The reply is either a [RegionError],
 /// which is about routing and never reaches a transaction (the client retries), or an answer to the
-/// request, in which a [KeyError] tells what stood in the way of a key. The protocol is
-/// transactions.md §2 in code; what each request promises when it is sent twice stands with it.
+/// request, in which a [KeyError] tells what stood in the way of a key. ARCHITECTURE.md
+/// describes the protocol under "Transactions". Each request says what happens when it is sent twice.
 @NullMarked
 package io.quorate.region.api;
 

@@ -9,8 +9,8 @@ import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.CachedSpans;
-import io.quorate.region.known.SpanRow;
+import io.quorate.region.cache.CachedSpans;
+import io.quorate.region.cache.SpanRow;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
@@ -128,7 +128,7 @@ public final class CachedScan {
 
     private void forgetIfDead(CachedSpans.Rows span) {
         if (deadKeys > DEAD_KEYS_MAX + rows.size()) {
-            spans.forget(span.range());
+            spans.invalidate(span.range());
         }
     }
 

@@ -3,7 +3,7 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.HeadUpdate;
+import io.quorate.region.cache.HeadUpdate;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.CachedRows;
+import io.quorate.region.cache.CachedRows;
 import io.quorate.region.skip.KeyCursor;
 import io.quorate.tso.api.Timestamp;
 import java.util.HashMap;
@@ -64,7 +64,7 @@ public final class MvccReader implements AutoCloseable {
     /// Announces the keys of a command. The heads of a few are taken from the cache, or read and offered to it.
     ///
     /// @param cache taken before the snapshot
-    public void expect(List<ByteSlice> keys, CachedRows.Look cache) {
+    public void expect(List<ByteSlice> keys, CachedRows.Reader cache) {
         if (keys.size() > CACHED_KEYS_MAX) {
             expectLocksOf(keys);
             return;
@@ -140,12 +140,12 @@ public final class MvccReader implements AutoCloseable {
     }
 
     /// As [#look], and offers the key's head to the cache.
-    Seen lookAndCache(ByteSlice key, ReadView view, CachedRows.Look cache) {
+    Seen lookAndCache(ByteSlice key, ReadView view, CachedRows.Reader cache) {
         Seen seen = cache.isCurrent() ? loadHead(key, cache).seenBy(key, view) : null;
         return seen == null ? look(key, view) : seen;
     }
 
-    private KeyHead loadHead(ByteSlice key, CachedRows.Look cache) {
+    private KeyHead loadHead(ByteSlice key, CachedRows.Reader cache) {
         ByteSlice locks = storedLocks(key);
         ByteSlice prefix = VersionKey.prefix(key);
         Cursor cursor = writes(prefix);

@@ -4,7 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
-import io.quorate.region.known.CachedRows;
+import io.quorate.region.cache.CachedRows;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,20 +21,20 @@ public final class PointReads {
 
     /// @param region where the keys lie
     /// @param bytesMax no further value is added once there are so many bytes
-    /// @param look taken before the snapshot
+    /// @param cache taken before the snapshot
     public static Found read(
             EngineSnapshot snapshot,
             KeyRange region,
             List<ByteSlice> keys,
             int bytesMax,
             ReadView view,
-            CachedRows.Look look) {
+            CachedRows.Reader cache) {
         List<@Nullable ByteSlice> values = new ArrayList<>(keys.size());
         List<MvccReader.@Nullable Seen> cached = new ArrayList<>(keys.size());
         List<ByteSlice> unknown = new ArrayList<>(0);
         for (ByteSlice key : keys) {
             // The head may be newer than the snapshot, so a key is judged by one of them alone.
-            ByteSlice head = look.get(key);
+            ByteSlice head = cache.get(key);
             MvccReader.Seen seen = head == null ? null : KeyHead.decode(head).seenBy(key, view);
             cached.add(seen);
             if (seen == null) {
@@ -49,7 +49,7 @@ public final class PointReads {
             while (values.size() < keys.size() && (values.isEmpty() || bytes < bytesMax)) {
                 MvccReader.Seen seen = cached.get(values.size());
                 if (seen == null) {
-                    seen = reader.lookAndCache(keys.get(values.size()), view, look);
+                    seen = reader.lookAndCache(keys.get(values.size()), view, cache);
                 }
                 if (seen.blocking() != null) {
                     return new Found(seen.blocking(), List.of());

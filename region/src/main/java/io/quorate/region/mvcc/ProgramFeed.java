@@ -5,13 +5,13 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.RowPrograms.Recall;
-import io.quorate.region.known.KnownRows;
-import io.quorate.region.known.Stretch;
+import io.quorate.region.cache.CachedRange;
+import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Hands the rows of a range to a program: what is known it recalls, only the rest is read.
+/// Feeds the rows of a range to a program: from the column cache where possible, and otherwise from the engine.
 public final class ProgramFeed {
     /// So many keys are recalled in the time in which one is read, or more.
     private static final int RECALLED_PER_KEY = 16;
@@ -32,7 +32,7 @@ public final class ProgramFeed {
     /// From the first row on, until it took the work of reading `keysMax` keys, there is no more time, or the
     /// program wants no more. However little time there is, something is done.
     ///
-    /// @param look begun before the snapshot was taken
+    /// @param fill begun before the snapshot was taken
     /// @param hasTime asked now and then between rows; of one class in production, lest the loop be compiled again
     public static Fed run(
             SkippingSnapshot snapshot,
@@ -41,17 +41,17 @@ public final class ProgramFeed {
             ReadView view,
             RowPrograms.Run run,
             BooleanSupplier hasTime,
-            KnownRows.Look look) {
+            ReplicaCache.Fill fill) {
         int work = 0;
         ByteSlice at = range.start();
         boolean isInTime = true;
         while (at != null && isInTime && work < keysMax) {
-            Stretch next = look.next(at, range.end(), view.read());
-            Stretch here = next != null && next.range().start().equals(at) ? next : null;
+            CachedRange next = fill.next(at, range.end(), view.read());
+            CachedRange here = next != null && next.range().start().equals(at) ? next : null;
             RowPrograms.Memo memo = here == null ? null : here.memo();
             Recall recall = memo == null ? Recall.UNABLE : run.recall(memo);
             if (here != null && recall != Recall.UNABLE) {
-                look.use(here);
+                fill.use(here);
                 work += 1 + here.keys() / RECALLED_PER_KEY;
                 at = behind(here.range(), range);
                 isInTime = hasTime.getAsBoolean();
@@ -61,16 +61,16 @@ public final class ProgramFeed {
                 continue;
             }
             ByteSlice nextStart = next == null ? range.end() : next.range().start();
-            KeyRange unknown = here == null ? new KeyRange(at, nextStart) : here.range();
+            KeyRange uncached = here == null ? new KeyRange(at, nextStart) : here.range();
             Fed fed =
                     RangeScan.feed(
                             snapshot,
-                            unknown,
+                            uncached,
                             here == null ? keysMax - work : Math.max(here.keys(), keysMax - work),
                             view,
                             run,
                             hasTime,
-                            look,
+                            fill,
                             memo);
             work += fed.work();
             if (fed.blocking() != null) {
@@ -79,7 +79,7 @@ public final class ProgramFeed {
             if (fed.resumeAt() != null) {
                 return new Fed(null, fed.resumeAt(), work);
             }
-            at = behind(unknown, range);
+            at = behind(uncached, range);
             isInTime = hasTime.getAsBoolean();
         }
         return new Fed(null, at, work);

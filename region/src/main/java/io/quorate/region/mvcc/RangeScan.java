@@ -7,7 +7,7 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
-import io.quorate.region.known.KnownRows;
+import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.skip.SkippingCursor;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.tso.api.Timestamp;
@@ -35,8 +35,8 @@ public final class RangeScan implements AutoCloseable {
     /// again, and would read a long range to its end.
     private static final int PAGES_PER_RANGE_MAX = 8;
 
-    /// What is remembered together.
-    private static final int KEYS_PER_STRETCH = 1_024;
+    /// The most keys in one entry of the column cache.
+    private static final int KEYS_PER_CACHED_RANGE = 1_024;
 
     private final SkippingSnapshot snapshot;
     private final KeyRange range;
@@ -104,7 +104,7 @@ public final class RangeScan implements AutoCloseable {
         }
     }
 
-    /// As [ProgramFeed#run], for a range of which nothing is known.
+    /// As [ProgramFeed#run], for a range that is not cached.
     ///
     /// @param earlier of the rows of the whole range; null if there is none
     static ProgramFeed.Fed feed(
@@ -114,13 +114,13 @@ public final class RangeScan implements AutoCloseable {
             ReadView view,
             RowPrograms.Run run,
             BooleanSupplier hasTime,
-            KnownRows.Look look,
+            ReplicaCache.Fill fill,
             RowPrograms.@Nullable Memo earlier) {
         try (RangeScan scan = new RangeScan(snapshot, range, view.opaque(), false)) {
             if (!view.committed().isEmpty()) {
                 return new OverlaidScan(snapshot, range, view, scan).feed(keysMax, run, hasTime);
             }
-            return scan.feed(keysMax, run, hasTime, look, earlier);
+            return scan.feed(keysMax, run, hasTime, fill, earlier);
         }
     }
 
@@ -138,25 +138,25 @@ public final class RangeScan implements AutoCloseable {
             int keysMax,
             RowPrograms.Run run,
             BooleanSupplier hasTime,
-            KnownRows.Look look,
+            ReplicaCache.Fill fill,
             RowPrograms.@Nullable Memo earlier) {
         boolean readsKeys = run.readsKeys();
-        List<KnownRows.Reading> readings = new ArrayList<>();
+        List<ReplicaCache.Candidate> candidates = new ArrayList<>();
         ByteSlice from = range.start();
         boolean wantsMore = true;
         boolean isInTime = true;
         int left = keysMax;
         writes.begin();
         while (left > 0 && isInTime && wantsMore && writes.valid()) {
-            boolean remembers = look.hasRoom();
-            if (remembers) {
+            boolean caches = fill.hasRoom();
+            if (caches) {
                 run.beginMemo();
             }
             Timestamp newest = Timestamp.ZERO;
             ByteSlice last = VersionKey.prefixOf(writes.key());
             int keys = 0;
             long bytes = 0;
-            while (keys < Math.min(left, KEYS_PER_STRETCH) && wantsMore && writes.valid()) {
+            while (keys < Math.min(left, KEYS_PER_CACHED_RANGE) && wantsMore && writes.valid()) {
                 last = VersionKey.prefixOf(writes.key());
                 ByteSlice value = visit(last);
                 newest = Timestamp.max(newest, newestOfKey);
@@ -175,13 +175,14 @@ public final class RangeScan implements AutoCloseable {
             left -= keys + (int) (bytes / ProgramFeed.BYTES_PER_KEY);
             boolean isLast = wantsMore && !writes.valid();
             ByteSlice behind = isLast ? range.end() : VersionKey.userKeyOf(last).successor();
-            boolean isWorthIt = remembers && look.isWorth(keys);
+            boolean isWorthIt = caches && fill.isWorth(keys);
             RowPrograms.Memo memo =
                     isWorthIt && !newest.isAfter(view.read())
                             ? run.memo(isLast && from.equals(range.start()) ? earlier : null)
                             : null;
             if (memo != null) {
-                readings.add(new KnownRows.Reading(new KeyRange(from, behind), keys, newest, memo));
+                candidates.add(
+                        new ReplicaCache.Candidate(new KeyRange(from, behind), keys, newest, memo));
             }
             if (behind != null) {
                 from = behind;
@@ -189,11 +190,11 @@ public final class RangeScan implements AutoCloseable {
         }
         boolean isDone = wantsMore && !writes.valid();
         LockInfo blocking =
-                firstBlocking(isDone ? range : new KeyRange(range.start(), from), look::exclude);
+                firstBlocking(isDone ? range : new KeyRange(range.start(), from), fill::exclude);
         if (blocking != null) {
             return new ProgramFeed.Fed(blocking, null, keysMax);
         }
-        readings.forEach(look::keep);
+        candidates.forEach(fill::keep);
         return new ProgramFeed.Fed(null, isDone ? null : from, keysMax - left);
     }
 

@@ -24,7 +24,7 @@ record DeletionScans(ReplicaContext context, RegionMachine machine) {
 
     private void scan(EngineBatch batch) {
         long replacements = machine.replacements();
-        try (DeadSpans.Reader dead = machine.known().dead().register(new LongAdder());
+        try (DeadSpans.Reader dead = machine.cache().dead().register(new LongAdder());
                 EngineSnapshot snapshot = context.engine().snapshot()) {
             if (replacements % 2 == 0 && machine.replacements() == replacements) {
                 DeletionScan.run(

@@ -12,19 +12,18 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowPrograms;
-import io.quorate.region.known.KnownRows;
+import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.mvcc.ProgramFeed;
 import io.quorate.region.mvcc.ReadView;
 import io.quorate.region.skip.SkippingSnapshot;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Runs programs while nobody leads the region, for the sake of what they [remember][KnownRows] of its rows.
+/// Warms the [column cache][ReplicaCache] by running programs while the region has no leader.
 ///
-/// Whoever wants a program run and cannot reach the leader asks the other replicas until one of them leads. That
-/// takes longer than reading the rows, which the new leader may never have read. The lost leader's heir will
-/// lead, so it alone reads. Nobody is answered from here: only a leader knows that all was applied, and what it
-/// applies until then is not remembered any more.
+/// A gateway that cannot reach the leader asks the other replicas until one of them leads. That takes longer than reading
+/// the rows, which the new leader may never have read. The lost leader's heir will lead, so it alone reads. No request is
+/// answered from here: only a leader knows that everything was applied, and what is applied until then invalidates the cache.
 final class ReadAhead {
     /// A leader that is there says so within this time.
     private static final long LEADER_NANOS = 100_000_000L;
@@ -36,7 +35,7 @@ final class ReadAhead {
     private final RegionMachine machine;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
-    /// Whoever waits for a leader comes back with the same request.
+    /// The last request that was run to its end. A gateway that waits for a leader repeats it.
     private volatile RegionRequest.@Nullable RunProgram done;
 
     ReadAhead(ReplicaContext context, RaftGroup group, RegionMachine machine) {
@@ -77,7 +76,7 @@ final class ReadAhead {
         while (!rest.isEmpty() && !Cancellation.isWanted()) {
             WorkingTime time = new WorkingTime(context.env());
             RowPrograms.Run run = context.programs().start(request.program());
-            try (KnownRows.Look look = machine.known().look();
+            try (ReplicaCache.Fill fill = machine.cache().beginFill();
                     EngineSnapshot snapshot = context.engine().snapshot()) {
                 KeyRange here = rest.intersect(machine.descriptor().range());
                 ByteSlice resumeAt =
@@ -90,7 +89,7 @@ final class ReadAhead {
                                                 view,
                                                 run,
                                                 time,
-                                                look)
+                                                fill)
                                         .resumeAt();
                 if (resumeAt == null) {
                     done = request;

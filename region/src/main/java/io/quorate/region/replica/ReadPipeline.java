@@ -19,8 +19,8 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.api.VersionQuery;
-import io.quorate.region.known.CachedRows;
-import io.quorate.region.known.KnownRows;
+import io.quorate.region.cache.CachedRows;
+import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.mvcc.CachedScan;
 import io.quorate.region.mvcc.LockRecord;
 import io.quorate.region.mvcc.PointReads;
@@ -147,7 +147,7 @@ final class ReadPipeline {
 
     private RegionReply getOnce(RegionRequest.Get request, Deadline deadline) {
         ReadView view = view(request.read(), request.resolved(), request.committed());
-        CachedRows.Look look = machine.known().rows().look();
+        CachedRows.Reader cached = machine.cache().rows().reader();
         return readVersions(
                 request.header(),
                 request.read(),
@@ -155,7 +155,7 @@ final class ReadPipeline {
                 deadline,
                 snapshot -> {
                     RegionError outside = routing.outside(request.keys());
-                    return outside != null ? outside : values(snapshot, request, view, look);
+                    return outside != null ? outside : values(snapshot, request, view, cached);
                 });
     }
 
@@ -179,7 +179,7 @@ final class ReadPipeline {
                     }
                     RangeScan.Page page =
                             new CachedScan(
-                                            machine.known().rows().spans(),
+                                            machine.cache().rows().spans(),
                                             snapshot,
                                             here,
                                             request.reverse(),
@@ -231,18 +231,18 @@ final class ReadPipeline {
         if (!isOnFollower && leadership.current() == null) {
             ahead.missed(request, view(request.read(), request.resolved(), request.committed()));
         }
-        try (KnownRows.Look look = machine.known().look()) {
+        try (ReplicaCache.Fill fill = machine.cache().beginFill()) {
             return scanVersions(
                     request.header(),
                     request.read(),
                     () -> guard.obstacle(request.range(), request.read()),
                     deadline,
-                    snapshot -> runProgram(request, snapshot, look));
+                    snapshot -> runProgram(request, snapshot, fill));
         }
     }
 
     private RegionReply runProgram(
-            RegionRequest.RunProgram request, SkippingSnapshot snapshot, KnownRows.Look look) {
+            RegionRequest.RunProgram request, SkippingSnapshot snapshot, ReplicaCache.Fill fill) {
         KeyRange here = here(request.range(), false);
         if (here == null) {
             return new RegionError.KeyNotInRegion(machine.descriptor());
@@ -256,7 +256,7 @@ final class ReadPipeline {
                         view(request.read(), request.resolved(), request.committed()),
                         run,
                         new WorkingTime(context.env()),
-                        look);
+                        fill);
         return programResult(run, fed, here, request.range());
     }
 
@@ -411,7 +411,7 @@ final class ReadPipeline {
     }
 
     private DeadSpans.Reader register() {
-        return machine.known().dead().register(context.metrics().deadKeys());
+        return machine.cache().dead().register(context.metrics().deadKeys());
     }
 
     /// As [#read], but refuses where versions may be gone that belong to the answer. What is missing
@@ -513,7 +513,7 @@ final class ReadPipeline {
             EngineSnapshot snapshot,
             RegionRequest.Get request,
             ReadView view,
-            CachedRows.Look look) {
+            CachedRows.Reader cached) {
         PointReads.Found found =
                 PointReads.read(
                         snapshot,
@@ -521,7 +521,7 @@ final class ReadPipeline {
                         request.keys(),
                         request.bytesMax(),
                         view,
-                        look);
+                        cached);
         LockInfo blocking = found.blocking();
         return new RegionReply.Values(
                 blocking == null ? null : new KeyError.Locked(blocking), found.values());

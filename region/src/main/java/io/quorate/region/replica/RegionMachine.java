@@ -16,8 +16,8 @@ import io.quorate.region.api.RegionEpoch;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.cache.ReplicaCache;
 import io.quorate.region.command.VersionFiles;
-import io.quorate.region.known.KnownRows;
 import io.quorate.region.merge.MergeState;
 import io.quorate.region.merge.MergeStep;
 import io.quorate.region.mvcc.HeadUpdates;
@@ -42,7 +42,7 @@ final class RegionMachine implements StateMachine {
     private final StoreRanges ranges;
     private final MergedReplicas merged;
     private final Lock installing;
-    private final KnownRows known;
+    private final ReplicaCache cache;
     private final LockRemovals lockRemovals;
     private final RegionSize size;
     private final Listener listener;
@@ -115,7 +115,7 @@ final class RegionMachine implements StateMachine {
         this.ranges = context.ranges();
         this.merged = context.merged();
         this.installing = context.installs().readLock();
-        this.known = new KnownRows(context.memos(), context.rowCache());
+        this.cache = new ReplicaCache(context.columnCache(), context.rowCache());
         this.lockRemovals = new LockRemovals(engine, context.deferred());
         this.size = new RegionSize(engine);
         this.descriptor = descriptor;
@@ -148,9 +148,9 @@ final class RegionMachine implements StateMachine {
         return descriptor;
     }
 
-    /// What is remembered of the region's rows here.
-    KnownRows known() {
-        return known;
+    /// The replica's row and column caches.
+    ReplicaCache cache() {
+        return cache;
     }
 
     LockRemovals lockRemovals() {
@@ -350,7 +350,7 @@ final class RegionMachine implements StateMachine {
                 return false;
             }
             replacements.incrementAndGet();
-            known.beginWrite(List::of);
+            cache.beginWrite(List::of);
             if (mergeState.isFrozen() && region.epoch().version() == descriptor.epoch().version()) {
                 // The same data, which the target may take over at any moment.
                 endInstall(snapshot, label);
@@ -400,8 +400,8 @@ final class RegionMachine implements StateMachine {
             retention = label.retention();
             applied = reached;
             members = snapshot.members();
-            known.forgetAll();
-            known.endWrite(Map::of);
+            cache.invalidateAll();
+            cache.endWrite(Map::of);
             replacements.incrementAndGet();
         } finally {
             merged.shared().unlock();
@@ -447,13 +447,13 @@ final class RegionMachine implements StateMachine {
         if (!batch.mergeState.equals(mergeState)) {
             RegionRecords.putMergeState(batch.writes, batch.descriptor.id(), batch.mergeState);
         }
-        known.beginWrite(() -> changedKeys(batch.writes));
-        known.dead().beginWrite(batch.writes);
+        cache.beginWrite(() -> changedKeys(batch.writes));
+        cache.dead().beginWrite(batch.writes);
         engine.write(batch.writes);
-        known.dead().endWrite();
-        known.endWrite(() -> HeadUpdates.of(batch.writes));
+        cache.dead().endWrite();
+        cache.endWrite(() -> HeadUpdates.of(batch.writes));
         if (batch.movesRows || batch.hasIngested) {
-            known.forgetAll();
+            cache.invalidateAll();
         }
         if (!batch.mergedRegions.isEmpty()) {
             replacements.addAndGet(2);

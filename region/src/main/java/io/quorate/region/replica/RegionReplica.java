@@ -233,7 +233,7 @@ public final class RegionReplica {
         opened = null;
         leadership.end();
         waiters.rerouteAll(new RegionError.ServerBusy("the store is closing"));
-        machine.known().forgetAll();
+        machine.cache().invalidateAll();
         markChanged();
     }
 
@@ -391,7 +391,7 @@ public final class RegionReplica {
                 });
     }
 
-    /// Lets the past go, or only tells how much there is of it.
+    /// Advances the safe point of garbage collection. With a safe point of zero it only reports the state.
     private RegionReply collect(Opened open, RegionRequest.Collect collect, Deadline deadline) {
         if (collect.safePoint().equals(Timestamp.ZERO)) {
             RegionError stale = open.routing.staleEpoch(collect.header());

@@ -7,8 +7,8 @@ import io.quorate.region.api.RegionFaults;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 /// What a replica needs of its store.
 ///
 /// @param programs what runs where the rows are
-/// @param memos what programs remember of all regions
+/// @param columnCache shared by all regions of the store
 /// @param rowCache rows of all regions that were read by their keys
 /// @param births told of the regions a split made
 /// @param written told how many bytes went into the engine
@@ -36,7 +36,7 @@ public record ReplicaContext(
         TimestampOracle oracle,
         RegionFaults faults,
         RowPrograms programs,
-        MemoCache memos,
+        ColumnCache columnCache,
         RowCache rowCache,
         ReplicaMetrics metrics,
         Births births,

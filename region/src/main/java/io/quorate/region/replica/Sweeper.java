@@ -123,7 +123,7 @@ final class Sweeper {
         }
         int deletes = page.garbage().writes().size();
         context.engine().write(page.garbage());
-        machine.known().rows().update(() -> HeadUpdates.of(page.garbage()));
+        machine.cache().rows().update(() -> HeadUpdates.of(page.garbage()));
         context.written().add((long) DELETE_BYTES * deletes);
         context.metrics().sweptVersions().add(deletes);
         return page;

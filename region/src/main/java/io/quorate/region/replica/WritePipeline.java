@@ -22,11 +22,11 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.SstFormat;
+import io.quorate.region.cache.CachedRows;
 import io.quorate.region.command.LoadCommand;
 import io.quorate.region.command.StoreLocksCommand;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.command.WriteCommand;
-import io.quorate.region.known.CachedRows;
 import io.quorate.region.mvcc.HeldLocks;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.tso.api.Timestamp;
@@ -331,7 +331,7 @@ final class WritePipeline {
             if (refusal != null) {
                 return new Judged(ready, WriteCommand.Outcome.unchanged(refusal));
             }
-            CachedRows.Look cached = machine.known().rows().look();
+            CachedRows.Reader cached = machine.cache().rows().reader();
             try (EngineSnapshot snapshot = context.engine().snapshot();
                     MvccReader reader =
                             new MvccReader(

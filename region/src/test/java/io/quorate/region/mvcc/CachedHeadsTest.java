@@ -12,10 +12,10 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.CachedRows;
-import io.quorate.region.known.KnownRows;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
+import io.quorate.region.cache.CachedRows;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -43,11 +43,11 @@ class CachedHeadsTest {
     /// A transaction on one key. Its fate is chosen at its start, so that readers can be told it.
     private record Txn(ByteSlice key, LockRecord lock, Timestamp commit) {}
 
-    private record Reader(ReadView view, CachedRows.Look look, EngineSnapshot snapshot) {}
+    private record Reader(ReadView view, CachedRows.Reader look, EngineSnapshot snapshot) {}
 
     private static final class World {
         private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
-        private final KnownRows known;
+        private final ReplicaCache known;
         private final Random random;
         private final Deque<Reader> readers = new ArrayDeque<>();
         private final Map<ByteSlice, Txn> locked = new TreeMap<>();
@@ -70,7 +70,7 @@ class CachedHeadsTest {
 
         World(long seed, RowCache cache) {
             random = new Random(seed);
-            known = new KnownRows(new MemoCache(new Ticks(), 0, 0), cache);
+            known = new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), cache);
         }
 
         private EngineSnapshot snapshotBetweenWrites() {
@@ -97,7 +97,7 @@ class CachedHeadsTest {
                 }
                 case 4 -> {
                     if (random.nextInt(150) == 0) {
-                        known.forgetAll();
+                        known.invalidateAll();
                     }
                 }
                 case 5 -> command(reader());
@@ -196,7 +196,7 @@ class CachedHeadsTest {
                 }
             }
             ReadView view = new ReadView(new Timestamp(read), resolved, committed, false);
-            return new Reader(view, known.rows().look(), engine.snapshot());
+            return new Reader(view, known.rows().reader(), engine.snapshot());
         }
 
         /// @param isFresh whether nothing was written since its snapshot
@@ -312,7 +312,7 @@ class CachedHeadsTest {
             locked.values().forEach(txn -> end(txn, batch));
             engine.write(batch);
             later.forEach(Runnable::run);
-            known.forgetAll();
+            known.invalidateAll();
         }
     }
 

@@ -13,10 +13,10 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.engine.RocksEngine;
-import io.quorate.region.known.KnownRows;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
 import io.quorate.region.mvcc.WriteRecord.Kind;
 import io.quorate.region.skip.DeadSpans;
 import io.quorate.region.skip.SkippingSnapshot;
@@ -187,8 +187,8 @@ class DeadSpansTest {
     /// An engine with what a replica knows of it.
     private static final class Replica {
         final StorageEngine engine;
-        final KnownRows known =
-                new KnownRows(new MemoCache(new Ticks(), 1 << 20, 2), new RowCache(0));
+        final ReplicaCache known =
+                new ReplicaCache(new ColumnCache(new Ticks(), 1 << 20, 2), new RowCache(0));
         final LongAdder deadKeys = new LongAdder();
 
         /// The bounds of the cursors that step over any number of tombstones.
@@ -298,7 +298,7 @@ class DeadSpansTest {
         /// The rows that a program gets, which it may cache.
         List<KeyValue> fed(Timestamp read) {
             KeyRange table = KeyRange.prefix(ByteSlice.utf8("1"));
-            try (KnownRows.Look look = known.look();
+            try (ReplicaCache.Fill look = known.beginFill();
                     DeadSpans.Reader reader = known.dead().register(deadKeys);
                     EngineSnapshot snapshot = engine.snapshot()) {
                 Collecting run = new Collecting();
@@ -445,7 +445,7 @@ class DeadSpansTest {
                     List.of(
                             new KeyRange(key(first), key(last)),
                             new KeyRange(key(last + 5), key(last + 50)));
-            try (KnownRows.Look look = replica.known.look();
+            try (ReplicaCache.Fill look = replica.known.beginFill();
                     DeadSpans.Reader reader = replica.known.dead().register(replica.deadKeys)) {
                 disturb();
                 try (EngineSnapshot snapshot = replica.engine.snapshot()) {
@@ -522,7 +522,7 @@ class DeadSpansTest {
                 SkippingSnapshot plain,
                 KeyRange range,
                 ReadView view,
-                KnownRows.Look look) {
+                ReplicaCache.Fill look) {
             RangeScan.Page expected = RangeScan.scan(plain, range, false, 2 * keys, 1 << 30, view);
             Collecting run = new Collecting();
             ProgramFeed.Fed fed =

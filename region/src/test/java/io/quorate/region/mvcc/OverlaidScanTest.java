@@ -12,9 +12,9 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.KnownRows;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -29,8 +29,8 @@ class OverlaidScanTest {
     private static final int SEEDS = 2_000;
     private static final int KEYS = 24;
     private static final Timestamp READ = new Timestamp(100);
-    private static final KnownRows NOTHING_KNOWN =
-            new KnownRows(new MemoCache(new Ticks(), 0, 0), new RowCache(0));
+    private static final ReplicaCache EMPTY_CACHE =
+            new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), new RowCache(0));
 
     /// Of the last two, the first commits later and the second is unknown.
     private static final List<CommittedTxn> TXNS =
@@ -201,7 +201,7 @@ class OverlaidScanTest {
                 };
         ByteSlice at = ByteSlice.EMPTY;
         while (at != null) {
-            try (KnownRows.Look look = NOTHING_KNOWN.look();
+            try (ReplicaCache.Fill look = EMPTY_CACHE.beginFill();
                     EngineSnapshot snapshot = engine.snapshot()) {
                 ProgramFeed.Fed fed =
                         ProgramFeed.run(

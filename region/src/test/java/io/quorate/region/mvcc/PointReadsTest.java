@@ -8,10 +8,10 @@ import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.CachedRows;
-import io.quorate.region.known.KnownRows;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
+import io.quorate.region.cache.CachedRows;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
 import io.quorate.tso.api.Timestamp;
@@ -39,15 +39,15 @@ class PointReadsTest {
                 new WriteRecord(kind, new Timestamp(at - 1), false, value).encode());
     }
 
-    private static KnownRows known(RowCache cache) {
-        return new KnownRows(new MemoCache(new Ticks(), 0, 0), cache);
+    private static ReplicaCache known(RowCache cache) {
+        return new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), cache);
     }
 
     /// Threads that read while one writes find what was written when they began.
     @Test
     void nobodyFindsWhatWasChanged() throws InterruptedException {
         StorageEngine engine = new MemoryEngine(new MemoryStorage());
-        KnownRows known = known(new RowCache(CACHE_BYTES));
+        ReplicaCache known = known(new RowCache(CACHE_BYTES));
         List<ByteSlice> keys = List.of(key(1), key(2));
         AtomicLong written = new AtomicLong();
         AtomicLong cached = new AtomicLong();
@@ -58,7 +58,7 @@ class PointReadsTest {
                     for (long last = 0; last < WRITES; reads.incrementAndGet()) {
                         last = written.get();
                         Timestamp read = new Timestamp(2 * last);
-                        CachedRows.Look look = known.rows().look();
+                        CachedRows.Reader look = known.rows().reader();
                         ByteSlice before = look.get(keys.getFirst());
                         cached.addAndGet(before == null ? 0 : 1);
                         try (EngineSnapshot snapshot = engine.snapshot()) {
@@ -103,19 +103,19 @@ class PointReadsTest {
 
     @Test
     void theOldestRowsMakeRoom() {
-        KnownRows known = known(new RowCache(8 * CACHE_BYTES));
+        ReplicaCache known = known(new RowCache(8 * CACHE_BYTES));
         CachedRows rows = known.rows();
         int count = 500_000;
         for (int i = 0; i < count; i++) {
-            rows.look().keep(key(i), key(i));
+            rows.reader().keep(key(i), key(i));
         }
         int newest = 0;
         for (int i = 0; i < count; i++) {
-            ByteSlice value = rows.look().get(key(i));
+            ByteSlice value = rows.reader().get(key(i));
             assertThat(value == null || value.equals(key(i))).isTrue();
             newest += value != null && i >= count - 10_000 ? 1 : 0;
         }
         assertThat(newest).isGreaterThan(9_000);
-        assertThat(rows.look().get(key(1))).isNull();
+        assertThat(rows.reader().get(key(1))).isNull();
     }
 }

@@ -1,4 +1,4 @@
-/// The command line: `quorate start`, `node`, `demo bank`, `slt`.
+/// The command line: [QuorateCommand] and its subcommands.
 @NullMarked
 package io.quorate.server.cli;
 

@@ -138,7 +138,7 @@ public interface Transaction {
     List<LockedRow> lock(List<ByteSlice> keys, WaitPolicy wait);
 
     /// Whether rows that a statement reads and then writes need no [#lock]: their commit finds out whether
-    /// somebody else changed them since.
+    /// another transaction changed them since.
     boolean isOptimistic();
 
     /// Locks a row and returns its newest value, without a look at it before; null, and no lock, where
@@ -245,7 +245,7 @@ public interface Transaction {
     }
 
     /// Ends it without a trace. Never throws for what the network does: what cannot be cleaned up now
-    /// is resolved by whoever meets it.
+    /// is resolved by the next transaction that meets it.
     void rollback();
 
     /// A snapshot with the transaction's writes up to one moment. Valid until the transaction ends; writes that
@@ -269,9 +269,9 @@ public interface Transaction {
 
     record LockedRow(boolean skipped, @Nullable ByteSlice value) {}
 
-    /// What a program made of rows: a piece for each part of the ranges, in the order of the keys.
+    /// The results of a program: a batch for each part of the ranges, in the order of the keys.
     interface ProgramCursor extends AutoCloseable {
-        /// The next piece, or null after the last. Ends with an error where the transaction was
+        /// The next batch, or null after the last. Ends with an error where the transaction was
         /// interrupted.
         @Nullable Piece next();
 

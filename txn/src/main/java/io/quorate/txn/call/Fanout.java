@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs several pieces of work at once, the calling thread among the workers, and waits for all.
+/// Runs several tasks at once, the calling thread among the workers, and waits for all.
 public final class Fanout {
     /// How many run at the same time at most.
     private static final int WIDTH = 16;
@@ -21,7 +21,7 @@ public final class Fanout {
     /// after all have ended.
     public static <T> List<T> all(Env env, String name, List<Supplier<T>> work) {
         List<Slot<T>> slots = new ArrayList<>(work.size());
-        work.forEach(piece -> slots.add(new Slot<>(piece)));
+        work.forEach(task -> slots.add(new Slot<>(task)));
         AtomicInteger next = new AtomicInteger();
         int helpers = Math.min(WIDTH, work.size()) - 1;
         List<Promise<Boolean>> ended = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class Fanout {
         }
     }
 
-    /// One piece of work and what came of it. Written by the worker before it completes its promise,
+    /// One task and what came of it. Written by the worker before it completes its promise,
     /// read by the caller afterwards.
     private static final class Slot<T> {
         private final Supplier<T> work;

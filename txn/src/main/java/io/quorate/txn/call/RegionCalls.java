@@ -136,7 +136,7 @@ public final class RegionCalls {
         return reverse ? client.lastRegionOf(range) : client.regionOf(range.start());
     }
 
-    /// Has every key settled: sends requests that may be repeated, region by region, until each is
+    /// Sends idempotent requests for all keys, region by region, until each is
     /// answered or its time is up. Answered by the first refusal, if there was one.
     public Delivery deliver(
             List<ByteSlice> keys,
@@ -194,7 +194,7 @@ public final class RegionCalls {
         int bytes(T item);
     }
 
-    /// What came of settling keys.
+    /// The outcome of [#deliver].
     public sealed interface Delivery {
         record Done() implements Delivery {}
 

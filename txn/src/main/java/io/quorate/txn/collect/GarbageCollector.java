@@ -22,7 +22,7 @@ import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
-import io.quorate.txn.lock.Settlement;
+import io.quorate.txn.lock.Resolution;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -134,7 +134,7 @@ public final class GarbageCollector implements GarbageCollection {
                 KeyRange.ALL,
                 at -> {
                     Told region = collectAt(at, safePoint, false);
-                    if (settleLocks(region.range(), safePoint)) {
+                    if (resolveLocks(region.range(), safePoint)) {
                         lockFree.raise(region.range(), safePoint);
                     }
                     return region;
@@ -290,9 +290,9 @@ public final class GarbageCollector implements GarbageCollection {
         return dead.stream().anyMatch(range -> !range.intersect(region.range()).isEmpty());
     }
 
-    /// Settles the locks in a range of transactions that started before the safe point. False if some are left, as
+    /// Resolves the locks in a range of transactions that started before the safe point. False if some are left, as
     /// those of a transaction on a node that could not be asked.
-    private boolean settleLocks(KeyRange within, Timestamp safePoint) {
+    private boolean resolveLocks(KeyRange within, Timestamp safePoint) {
         Timestamp last = new Timestamp(safePoint.value() - 1);
         ByteSlice at = within.start();
         while (at != null && within.contains(at)) {
@@ -307,7 +307,7 @@ public final class GarbageCollector implements GarbageCollection {
                                             header, range, last, LOCKS_PER_SCAN));
             if (sent instanceof SendResult.Answered(RegionReply.Answer answer)) {
                 List<LockInfo> locks = RegionCalls.as(RegionReply.Locks.class, answer).locks();
-                if (!settle(locks)) {
+                if (!resolve(locks)) {
                     return false;
                 }
                 at = locks.isEmpty() ? range.end() : at;
@@ -320,11 +320,11 @@ public final class GarbageCollector implements GarbageCollection {
 
     /// With the second lock of a transaction that the resolver sees, all others behind it in the region
     /// go; whether they did is found out by the next scan.
-    private boolean settle(List<LockInfo> locks) {
+    private boolean resolve(List<LockInfo> locks) {
         Map<Timestamp, Integer> met = new HashMap<>();
         for (LockInfo lock : locks) {
             if (met.merge(lock.start(), 1, Integer::sum) <= 2
-                    && !(resolver.settleInRegion(lock) instanceof Settlement.Cleared)) {
+                    && !(resolver.resolveInRegion(lock) instanceof Resolution.Cleared)) {
                 return false;
             }
         }

@@ -14,7 +14,7 @@ public sealed interface AbortReason {
     /// The key must not exist but does.
     record Exists(ByteSlice key) implements AbortReason {}
 
-    /// Its locks' time had run out and somebody rolled it back.
+    /// Its locks expired and another transaction rolled it back.
     record RolledBack(String why) implements AbortReason {}
 
     /// Its commit timestamp would lie after the end of its schema lease.

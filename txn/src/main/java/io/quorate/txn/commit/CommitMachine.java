@@ -6,7 +6,7 @@ import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /// A commit as the coordinator sees it, from the first prewrite to an outcome, without threads,
-/// network or clock: [#next()] says what to do, and whoever did it tells what came of it.
+/// network or clock: [#next()] says what to do, and the caller reports the result.
 ///
 /// ```
 ///  PREWRITING_AT_ONCE ── done ───────────────────────────────────────────────────┐
@@ -231,7 +231,7 @@ public final class CommitMachine {
         phase = Phase.DRAWING;
     }
 
-    /// There is neither lock nor commit on the primary: somebody ended the transaction.
+    /// There is neither lock nor commit on the primary: another transaction rolled it back.
     public void primaryGone() {
         Check.that(phase == Phase.COMMITTING, "commits in the second phase only");
         mayBeCommitted = false;

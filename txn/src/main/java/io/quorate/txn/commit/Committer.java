@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Committer {
     private static final Logger log = LoggerFactory.getLogger(Committer.class);
 
-    /// Clean-up is tried for that long; what is left then is settled by whoever meets it.
+    /// Clean-up is tried for that long; what is left then is resolved by the next transaction that meets it.
     private static final long CLEAN_UP_NANOS = 30_000_000_000L;
 
     /// Each so many keys get that time.

@@ -17,11 +17,11 @@ import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.LockWait;
-import io.quorate.txn.lock.Settlement;
+import io.quorate.txn.lock.Resolution;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Prewrites the mutations of one region: settles or waits for the locks in the way, and tries again.
+/// Prewrites the mutations of one region: resolves or waits for the locks in the way, and tries again.
 final class Prewriter {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -161,12 +161,12 @@ final class Prewriter {
             this.wait = wait;
         }
 
-        /// Settles the lock, or has the next request wait for it.
+        /// Resolves the lock, or has the next request wait for it.
         void meet(LockInfo lock, List<ByteSlice> keys) {
             long nowMillis = plan.start().millis() + plan.ageMillis().getAsLong();
             boolean mayBeOver = resolver.isLeftOver(lock) || wait.suspects(lock, nowMillis);
             if (!mayBeOver
-                    || !(resolver.settleForWrite(lock, keys) instanceof Settlement.Cleared)) {
+                    || !(resolver.resolveForWrite(lock, keys) instanceof Resolution.Cleared)) {
                 nextMillis = Math.min(wait.nextSliceMillis(lock), limitMillis);
                 limitMillis = Math.min(2 * limitMillis, WAIT_MILLIS_MAX);
             }

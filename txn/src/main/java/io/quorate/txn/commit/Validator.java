@@ -13,7 +13,7 @@ import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.LockResolver;
-import io.quorate.txn.lock.Settlement;
+import io.quorate.txn.lock.Resolution;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -101,7 +101,7 @@ record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
                     advanceTo(answer.resumeAt());
                     yield null;
                 }
-                case KeyError.Locked(LockInfo lock) -> settle(lock);
+                case KeyError.Locked(LockInfo lock) -> resolve(lock);
                 case KeyError.WriteConflict(ByteSlice key, _, _) ->
                         new AbortReason.ReadChanged(key);
                 case KeyError.TooOld _ -> new AbortReason.RolledBack("it is too old");
@@ -122,28 +122,28 @@ record Validator(RegionCalls calls, LockResolver resolver, CommitPlan plan) {
             open.addFirst(new KeyRange(resumeAt, open.removeFirst().end()));
         }
 
-        private @Nullable AbortReason settle(LockInfo lock) {
+        private @Nullable AbortReason resolve(LockInfo lock) {
             boolean yields = resolver.isValidating(lock) && lock.start().isBefore(plan.start());
             if (yields && waitedNanos() < LockResolver.VALIDATION_GRACE_NANOS) {
                 backoff.pause(LockResolver.VALIDATION_GRACE_NANOS - waitedNanos());
                 return null;
             }
-            Settlement settlement =
+            Resolution resolution =
                     yields
-                            ? resolver.settleForWrite(lock, List.of(lock.key()))
-                            : resolver.settleForRead(lock, commit, false);
-            return switch (settlement) {
-                case Settlement.Cleared() -> null;
-                case Settlement.PassOver() -> {
+                            ? resolver.resolveForWrite(lock, List.of(lock.key()))
+                            : resolver.resolveForRead(lock, commit, false);
+            return switch (resolution) {
+                case Resolution.Cleared() -> null;
+                case Resolution.PassOver() -> {
                     passedOver.add(lock.start());
                     yield null;
                 }
-                case Settlement.ReadThrough _ -> new AbortReason.ReadChanged(lock.key());
-                case Settlement.Held() ->
+                case Resolution.ReadThrough _ -> new AbortReason.ReadChanged(lock.key());
+                case Resolution.Held() ->
                         yields
                                 ? new AbortReason.ReadChanged(lock.key())
                                 : pause("another transaction is still committing");
-                case Settlement.Unreachable(String why) -> pause(why);
+                case Resolution.Unreachable(String why) -> pause(why);
             };
         }
 

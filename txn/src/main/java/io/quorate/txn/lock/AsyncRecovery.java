@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /// Nobody acts on a verdict before the primary has its record. That lets a coordinator that missed an answer, and has
 /// told its client nothing yet, roll the primary back as in two-phase commit: whichever comes first there is the outcome.
 record AsyncRecovery(RegionCalls calls) {
-    Asked decide(TxnStatus.Async status, Timestamp caller, Timestamp now) {
+    StatusAnswer decide(TxnStatus.Async status, Timestamp caller, Timestamp now) {
         LockInfo primary = status.lock();
         boolean isExpired = now.millis() - primary.start().millis() >= primary.ttlMillis();
         List<Supplier<SendResult>> checks = new ArrayList<>();
@@ -43,12 +43,12 @@ record AsyncRecovery(RegionCalls calls) {
         }
         Timestamp least = primary.minCommit();
         boolean isComplete = true;
-        Asked failure = null;
+        StatusAnswer failure = null;
         for (SendResult sent : Fanout.all(calls.env(), "check-secondaries", checks)) {
-            Asked asked = Asked.of(sent, caller);
-            if (asked instanceof Asked.Decided(Decision decision)) {
+            StatusAnswer asked = StatusAnswer.of(sent, caller);
+            if (asked instanceof StatusAnswer.Decided(Decision decision)) {
                 return record(primary, decision);
-            } else if (asked instanceof Asked.Live(Timestamp minCommit)) {
+            } else if (asked instanceof StatusAnswer.Live(Timestamp minCommit)) {
                 least = Timestamp.max(least, minCommit);
                 isComplete &=
                         sent
@@ -59,12 +59,12 @@ record AsyncRecovery(RegionCalls calls) {
             }
         }
         if (!isComplete) {
-            return new Asked.Live(least);
+            return new StatusAnswer.Live(least);
         }
         return failure != null ? failure : record(primary, new Decision.Committed(least));
     }
 
-    private Asked record(LockInfo primary, Decision verdict) {
+    private StatusAnswer record(LockInfo primary, Decision verdict) {
         Timestamp commit = verdict.commit();
         Delivery delivery =
                 calls.deliver(
@@ -77,13 +77,13 @@ record AsyncRecovery(RegionCalls calls) {
                                         : new RegionRequest.Commit(
                                                 header, keys, primary.start(), commit));
         return switch (delivery) {
-            case Delivery.Done() -> new Asked.Decided(verdict);
-            case Delivery.Unanswered(String why) -> new Asked.Unreachable(why);
+            case Delivery.Done() -> new StatusAnswer.Decided(verdict);
+            case Delivery.Unanswered(String why) -> new StatusAnswer.Unreachable(why);
             // The coordinator rolled it back, or its record is collected: the next question tells
             // which.
             case Delivery.Refused(KeyError.LockNotFound _) ->
-                    new Asked.Unreachable("its primary was resolved meanwhile");
-            case Delivery.Refused(KeyError.TooOld _) -> new Asked.Forgotten();
+                    new StatusAnswer.Unreachable("its primary was resolved meanwhile");
+            case Delivery.Refused(KeyError.TooOld _) -> new StatusAnswer.Forgotten();
             case Delivery.Refused(KeyError error) ->
                     throw Check.unreachable("all keys of a transaction end alike: " + error);
         };

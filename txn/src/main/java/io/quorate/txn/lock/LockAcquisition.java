@@ -296,7 +296,7 @@ final class LockAcquisition {
     private void blocked(Part part, LockInfo lock) {
         Check.that(!lock.start().equals(request.start()), "no transaction waits for its own lock");
         if (mayBeOver(lock)
-                && resolver.settleForWrite(lock, part.keys()) instanceof Settlement.Cleared) {
+                && resolver.resolveForWrite(lock, part.keys()) instanceof Resolution.Cleared) {
             retry(part.of(part.keys()));
             return;
         }

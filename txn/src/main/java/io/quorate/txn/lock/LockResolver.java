@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Settles locks of other transactions by asking their primaries: whoever meets a lock can do so
+/// Resolves locks of other transactions by asking their primaries: any transaction that meets a lock can do so
 /// alone, so a coordinator that dies at any point leaves nothing behind for good.
 ///
 /// A resolver may push a transaction past a read, expire it by the oracle's time, or carry out what its
@@ -47,31 +47,31 @@ public final class LockResolver {
     private static final Logger log = LoggerFactory.getLogger(LockResolver.class);
     private static final long TIMEOUT_NANOS = RegionCalls.TIMEOUT_NANOS;
 
-    /// For so long after a commit its coordinator is taken to be settling the locks himself.
+    /// For so long after a commit its coordinator is assumed to be resolving the locks itself.
     private static final long COORDINATOR_MILLIS = 10_000;
 
-    /// Locks of an ended transaction that a statement settles at once.
-    private static final int SETTLED_MAX = 2_048;
+    /// Locks of an ended transaction that a statement resolves at once.
+    private static final int RESOLVED_MAX = 2_048;
 
     private final RegionCalls calls;
     private final TimestampOracle oracle;
     private final AsyncRecovery recovery;
     private final DecidedCache decided = new DecidedCache();
-    private final LongAdder settledCounter;
+    private final LongAdder resolvedCounter;
     private final ReentrantLock lock = new ReentrantLock();
 
     /// The transactions being asked about, so that one question at a time goes to each primary.
     /// Guarded by `lock`.
     private final Map<Timestamp, Promise<Boolean>> asking = new HashMap<>();
 
-    /// The transactions whose locks are being settled behind readers that did not wait. Guarded by `lock`.
-    private final Set<Timestamp> settlingBehind = new HashSet<>();
+    /// The transactions whose locks are being resolved behind readers that did not wait. Guarded by `lock`.
+    private final Set<Timestamp> resolvingBehind = new HashSet<>();
 
     public LockResolver(RegionCalls calls, TimestampOracle oracle) {
         this.calls = calls;
         this.oracle = oracle;
         this.recovery = new AsyncRecovery(calls);
-        this.settledCounter = calls.env().metrics().counter("quorate_txn_settled_locks_total");
+        this.resolvedCounter = calls.env().metrics().counter("quorate_txn_settled_locks_total");
     }
 
     /// Tells of an async commit of this node, whose locks are still there: nobody here need ask about them.
@@ -96,22 +96,25 @@ public final class LockResolver {
     public TransactionManager.Outcome outcome(
             ByteSlice primary, Timestamp start, BooleanSupplier isRunning) {
         // As of its start no lock has expired.
-        Asked asked = askPrimary(new Question(primary, start, Timestamp.ZERO, start, false, false));
-        if (asked instanceof Asked.Live && !isRunning.getAsBoolean()) {
+        StatusAnswer asked =
+                askPrimary(new Question(primary, start, Timestamp.ZERO, start, false, false));
+        if (asked instanceof StatusAnswer.Live && !isRunning.getAsBoolean()) {
             asked =
                     askPrimary(
                             new Question(
                                     primary, start, Timestamp.ZERO, oracle.next(), true, false));
         }
         return switch (asked) {
-            case Asked.Decided(Decision.Committed _) -> TransactionManager.Outcome.COMMITTED;
-            case Asked.Decided _, Asked.PessimisticLockGone() -> TransactionManager.Outcome.ABORTED;
-            case Asked.Live _ -> TransactionManager.Outcome.IN_PROGRESS;
-            case Asked.Forgotten() ->
+            case StatusAnswer.Decided(Decision.Committed _) -> TransactionManager.Outcome.COMMITTED;
+            case StatusAnswer.Decided _, StatusAnswer.PessimisticLockGone() ->
+                    TransactionManager.Outcome.ABORTED;
+            case StatusAnswer.Live _ -> TransactionManager.Outcome.IN_PROGRESS;
+            case StatusAnswer.Forgotten() ->
                     throw new QuorateException(
                             ErrorCode.SNAPSHOT_TOO_OLD,
                             "the status of that transaction is no longer available");
-            case Asked.Unreachable(String why) -> throw RegionCalls.unavailable(primary, why);
+            case StatusAnswer.Unreachable(String why) ->
+                    throw RegionCalls.unavailable(primary, why);
         };
     }
 
@@ -119,61 +122,61 @@ public final class LockResolver {
     /// its end.
     ///
     /// @param mayReadThrough whether the reader can do with knowing that it is committed
-    public Settlement settleForRead(LockInfo met, Timestamp read, boolean mayReadThrough) {
+    public Resolution resolveForRead(LockInfo met, Timestamp read, boolean mayReadThrough) {
         Decision known = decided.get(met.start());
         if (known == null) {
-            return settle(met, read, List.of(met.key()));
+            return resolve(met, read, List.of(met.key()));
         }
         // A second lock of an ended transaction is seldom the last one: there may be a million.
         if (known instanceof Decision.Committed(Timestamp commit) && !commit.isAfter(read)) {
             if (read.millis() - commit.millis() >= COORDINATOR_MILLIS) {
-                settleBehind(met, known);
+                resolveBehind(met, known);
             }
             return mayReadThrough
-                    ? new Settlement.ReadThrough(commit)
+                    ? new Resolution.ReadThrough(commit)
                     : carryOut(met, known, keysOf(locksLike(met, null)));
         }
-        settleBehind(met, known);
-        return new Settlement.PassOver();
+        resolveBehind(met, known);
+        return new Resolution.PassOver();
     }
 
     /// For a writer, who can only wait for the lock's transaction to end. Its locks on other keys than the writer's stay:
     /// those between a row and its index entry may be a whole table.
     ///
     /// @param keys what the writer needs, in order; the lock's key is among them
-    public Settlement settleForWrite(LockInfo met, List<ByteSlice> keys) {
+    public Resolution resolveForWrite(LockInfo met, List<ByteSlice> keys) {
         List<ByteSlice> rest = keys.subList(keys.indexOf(met.key()), keys.size());
         Decision known = decided.get(met.start());
-        return known == null ? settle(met, Timestamp.ZERO, rest) : carryOut(met, known, rest);
+        return known == null ? resolve(met, Timestamp.ZERO, rest) : carryOut(met, known, rest);
     }
 
     /// For garbage collection: as for a writer, but with the second lock of a transaction all behind it in the region go.
-    public Settlement settleInRegion(LockInfo met) {
+    public Resolution resolveInRegion(LockInfo met) {
         Decision known = decided.get(met.start());
         if (known != null) {
             return carryOutInRegion(met, known, met.key());
         }
-        Asked asked = ask(met, Timestamp.ZERO);
-        return asked instanceof Asked.PessimisticLockGone
+        StatusAnswer asked = ask(met, Timestamp.ZERO);
+        return asked instanceof StatusAnswer.PessimisticLockGone
                 ? giveBack(met, null)
                 : act(met, asked, Timestamp.ZERO, List.of(met.key()));
     }
 
     /// @param read the timestamp of a reader; zero for a writer
-    private Settlement settle(LockInfo met, Timestamp read, List<ByteSlice> keys) {
+    private Resolution resolve(LockInfo met, Timestamp read, List<ByteSlice> keys) {
         return act(met, ask(met, read), read, keys);
     }
 
-    private Settlement act(LockInfo met, Asked asked, Timestamp read, List<ByteSlice> keys) {
+    private Resolution act(LockInfo met, StatusAnswer asked, Timestamp read, List<ByteSlice> keys) {
         return switch (asked) {
-            case Asked.Decided(Decision decision) -> carryOut(met, decision, keys);
-            case Asked.Live(Timestamp minCommit) ->
+            case StatusAnswer.Decided(Decision decision) -> carryOut(met, decision, keys);
+            case StatusAnswer.Live(Timestamp minCommit) ->
                     !read.equals(Timestamp.ZERO) && minCommit.isAfter(read)
-                            ? new Settlement.PassOver()
-                            : new Settlement.Held();
-            case Asked.PessimisticLockGone() -> giveBack(met, keys.getLast().successor());
-            case Asked.Forgotten() -> new Settlement.Cleared();
-            case Asked.Unreachable(String why) -> new Settlement.Unreachable(why);
+                            ? new Resolution.PassOver()
+                            : new Resolution.Held();
+            case StatusAnswer.PessimisticLockGone() -> giveBack(met, keys.getLast().successor());
+            case StatusAnswer.Forgotten() -> new Resolution.Cleared();
+            case StatusAnswer.Unreachable(String why) -> new Resolution.Unreachable(why);
         };
     }
 
@@ -188,7 +191,7 @@ public final class LockResolver {
             boolean rollbackIfMissing,
             boolean isPessimistic) {}
 
-    private Asked ask(LockInfo met, Timestamp caller) {
+    private StatusAnswer ask(LockInfo met, Timestamp caller) {
         Promise<Boolean> mine = new Promise<>();
         while (true) {
             Promise<Boolean> other = begin(met.start(), mine);
@@ -198,7 +201,7 @@ public final class LockResolver {
             Cancellation.await(other);
             Decision decision = decided.get(met.start());
             if (decision != null) {
-                return new Asked.Decided(decision);
+                return new StatusAnswer.Decided(decision);
             }
         }
         try {
@@ -227,30 +230,29 @@ public final class LockResolver {
         }
     }
 
-    private Asked askNow(LockInfo met, Timestamp caller) {
+    private StatusAnswer askNow(LockInfo met, Timestamp caller) {
         Timestamp now = oracle.next();
         boolean pessimistic = met.kind() == LockKind.PESSIMISTIC;
         // A primary may be missing because its prewrite is still under way: only when the met
-        // lock's
-        // own time ran out does that mean that the coordinator is dead.
+        // lock's own time ran out does that mean that the coordinator is dead.
         boolean expired = now.millis() >= met.start().millis() + met.ttlMillis();
-        Asked asked =
+        StatusAnswer asked =
                 askPrimary(
                         new Question(
                                 met.primary(), met.start(), caller, now, expired, pessimistic));
-        if (asked instanceof Asked.Decided(Decision decision)) {
+        if (asked instanceof StatusAnswer.Decided(Decision decision)) {
             // A pessimistic lock may be left of a statement that was given up, after which its
             // transaction chose another
             // primary. That the one it names was rolled back says nothing of the transaction, then.
             if (pessimistic && decision instanceof Decision.RolledBack) {
-                return new Asked.PessimisticLockGone();
+                return new StatusAnswer.PessimisticLockGone();
             }
             decided.put(met.start(), decision);
         }
         return asked;
     }
 
-    private Asked askPrimary(Question question) {
+    private StatusAnswer askPrimary(Question question) {
         SendResult sent =
                 calls.send(
                         question.primary(),
@@ -266,12 +268,12 @@ public final class LockResolver {
                                         question.isPessimistic()));
         return sent instanceof SendResult.Answered(RegionReply.Status(_, TxnStatus.Async async))
                 ? recovery.decide(async, question.caller(), question.now())
-                : Asked.of(sent, question.caller());
+                : StatusAnswer.of(sent, question.caller());
     }
 
     // Carrying out what the primary said.
 
-    private Settlement carryOut(LockInfo met, Decision decision, List<ByteSlice> keys) {
+    private Resolution carryOut(LockInfo met, Decision decision, List<ByteSlice> keys) {
         Delivery delivery =
                 calls.deliver(
                         keys,
@@ -284,7 +286,7 @@ public final class LockResolver {
 
     /// Carries the decision to all locks of the transaction from a key to the end of its region,
     /// be they a million: the region finds them itself.
-    private Settlement carryOutInRegion(LockInfo met, Decision decision, ByteSlice from) {
+    private Resolution carryOutInRegion(LockInfo met, Decision decision, ByteSlice from) {
         ByteSlice at = from;
         while (at != null) {
             KeyRange wanted = new KeyRange(at, null);
@@ -302,30 +304,30 @@ public final class LockResolver {
                     if (done.error() != null) {
                         throw refused(done.error());
                     }
-                    settledCounter.add(done.settled());
+                    resolvedCounter.add(done.settled());
                     at = done.resumeAt();
                 }
                 case SendResult.Regroup() -> {
-                    return new Settlement.Unreachable("the region was split");
+                    return new Resolution.Unreachable("the region was split");
                 }
                 case SendResult.Unavailable(String why) -> {
-                    return new Settlement.Unreachable(why);
+                    return new Resolution.Unreachable(why);
                 }
                 case SendResult.Unknown(String why) -> {
-                    return new Settlement.Unreachable(why);
+                    return new Resolution.Unreachable(why);
                 }
             }
         }
-        return new Settlement.Cleared();
+        return new Resolution.Cleared();
     }
 
-    /// Settles all locks of the transaction in the region, while the reader goes on.
-    private void settleBehind(LockInfo met, Decision decision) {
+    /// Resolves all locks of the transaction in the region, while the reader goes on.
+    private void resolveBehind(LockInfo met, Decision decision) {
         if (beginBehind(met.start())) {
             calls.env()
                     .tasks()
                     .start(
-                            "settle-locks",
+                            "resolve-locks",
                             () -> {
                                 try {
                                     carryOutInRegion(
@@ -346,7 +348,7 @@ public final class LockResolver {
     private boolean beginBehind(Timestamp start) {
         lock.lock();
         try {
-            return settlingBehind.add(start);
+            return resolvingBehind.add(start);
         } finally {
             lock.unlock();
         }
@@ -355,14 +357,14 @@ public final class LockResolver {
     private void endBehind(Timestamp start) {
         lock.lock();
         try {
-            settlingBehind.remove(start);
+            resolvingBehind.remove(start);
         } finally {
             lock.unlock();
         }
     }
 
     /// The primary's pessimistic lock is gone; so do those that name it, and leave no record.
-    private Settlement giveBack(LockInfo met, @Nullable ByteSlice end) {
+    private Resolution giveBack(LockInfo met, @Nullable ByteSlice end) {
         Check.that(
                 met.kind() == LockKind.PESSIMISTIC, "only pessimistic locks go without a record");
         List<LockInfo> locks = locksLike(met, end);
@@ -392,7 +394,7 @@ public final class LockResolver {
                         TIMEOUT_NANOS,
                         header ->
                                 new RegionRequest.ScanLocks(
-                                        header, range, met.start(), SETTLED_MAX));
+                                        header, range, met.start(), RESOLVED_MAX));
         if (sent instanceof SendResult.Answered(Answer answer)) {
             for (LockInfo lock : RegionCalls.as(RegionReply.Locks.class, answer).locks()) {
                 if (lock.start().equals(met.start()) && lock.primary().equals(met.primary())) {
@@ -407,18 +409,18 @@ public final class LockResolver {
         return locks.stream().map(LockInfo::key).toList();
     }
 
-    private Settlement cleared(Delivery delivery) {
+    private Resolution cleared(Delivery delivery) {
         return switch (delivery) {
             case Delivery.Done() -> {
-                settledCounter.increment();
-                yield new Settlement.Cleared();
+                resolvedCounter.increment();
+                yield new Resolution.Cleared();
             }
             case Delivery.Refused(KeyError error) -> throw refused(error);
-            case Delivery.Unanswered(String why) -> new Settlement.Unreachable(why);
+            case Delivery.Unanswered(String why) -> new Resolution.Unreachable(why);
         };
     }
 
     private static Error refused(KeyError error) {
-        return Check.unreachable("a decided transaction's lock is settled: " + error);
+        return Check.unreachable("a decided transaction's lock is resolved: " + error);
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction's waiting for one set of locks: how long it may still take, and whether it is part
-/// of a deadlock. The waiting itself is done in slices by whoever holds this, who asks before each.
+/// of a deadlock. The waiting itself is done in slices by the caller, which asks before each.
 ///
 /// Close it when the waiting is over, however it ended.
 public final class LockWait implements AutoCloseable {

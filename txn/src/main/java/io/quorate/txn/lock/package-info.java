@@ -1,4 +1,4 @@
-/// Locks: settling those of others, taking our own, and finding deadlocks.
+/// Locks: resolving those of others, taking our own, and finding deadlocks.
 @NullMarked
 package io.quorate.txn.lock;
 

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a range in key order or backwards: the snapshot's, fetched in pages over as many regions
-/// as the range has, merged with the transaction's own writes, which hide what they replace. Whoever has read
-/// many rows will want more: the next page is fetched while one is used.
+/// as the range has, merged with the transaction's own writes, which hide what they replace. After many
+/// rows, the next page is prefetched.
 public final class SnapshotCursor implements RowCursor {
     private static final int FIRST_PAGE_ROWS = 128;
     private static final int PAGE_ROWS_MAX = 4_096;

@@ -26,7 +26,7 @@ import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.lock.LockResolver;
-import io.quorate.txn.lock.Settlement;
+import io.quorate.txn.lock.Resolution;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,7 +64,7 @@ public final class SnapshotReader {
     private static final long BACKOFF_FIRST_NANOS = 1_000_000;
     private static final long BACKOFF_MAX_NANOS = 100_000_000;
 
-    /// A read waits for a lock that can neither be pushed nor settled at most that long. Locks live for
+    /// A read waits for a lock that can neither be pushed nor resolved at most that long. Locks live for
     /// seconds, so it ends in an error only when a primary's region is out of reach, or a validation takes that long.
     private static final long LOCK_PATIENCE_NANOS = 30_000_000_000L;
 
@@ -77,7 +77,7 @@ public final class SnapshotReader {
     private final ReentrantLock lock = new ReentrantLock();
 
     /// Replaced under `lock`: parts of one read run side by side.
-    private volatile Known learned = new Known(List.of(), List.of());
+    private volatile MetLocks learned = new MetLocks(List.of(), List.of());
 
     /// @param snapshot the timestamp to read at; always the same one, but where a fault is being shown
     /// @param nearby whether to read this node's replicas rather than the leaders
@@ -220,14 +220,14 @@ public final class SnapshotReader {
                     tryOnce(
                             RegionReply.Rows.class,
                             asked.getFirst().start(),
-                            (header, read, known) ->
+                            (header, read, metLocks) ->
                                     new RegionRequest.ScanEach(
                                             header,
                                             asked,
                                             limit,
                                             PAGE_BYTES_MAX,
                                             read,
-                                            known.passedOver()),
+                                            metLocks.passedOver()),
                             false,
                             waiting);
             if (page == null) {
@@ -264,7 +264,7 @@ public final class SnapshotReader {
                     tryOnce(
                             RegionReply.Rows.class,
                             part.start(),
-                            (header, read, known) ->
+                            (header, read, metLocks) ->
                                     new RegionRequest.Scan(
                                             header,
                                             part,
@@ -272,8 +272,8 @@ public final class SnapshotReader {
                                             limit,
                                             PAGE_BYTES_MAX,
                                             read,
-                                            known.passedOver(),
-                                            known.committed()),
+                                            metLocks.passedOver(),
+                                            metLocks.committed()),
                             !reverse,
                             waiting);
             if (rows != null) {
@@ -335,15 +335,15 @@ public final class SnapshotReader {
                     tryOnce(
                             RegionReply.ProgramResult.class,
                             part.start(),
-                            (header, read, known) ->
+                            (header, read, metLocks) ->
                                     new RegionRequest.RunProgram(
                                             header,
                                             part,
                                             keysMax,
                                             read,
-                                            known.passedOver(),
+                                            metLocks.passedOver(),
                                             program,
-                                            known.committed()),
+                                            metLocks.committed()),
                             true,
                             waiting);
             if (made != null) {
@@ -391,7 +391,7 @@ public final class SnapshotReader {
             List<ByteSlice> open = found.isEmpty() ? keys : keys.subList(found.size(), keys.size());
             int bytesMax = open.size() == 1 ? Integer.MAX_VALUE : PAGE_BYTES_MAX;
             Timestamp read = snapshot.get();
-            Known known = learned;
+            MetLocks metLocks = learned;
             Answer answer =
                     ask(
                             open.getFirst(),
@@ -401,14 +401,14 @@ public final class SnapshotReader {
                                             open,
                                             bytesMax,
                                             read,
-                                            known.passedOver(),
-                                            known.committed()));
+                                            metLocks.passedOver(),
+                                            metLocks.committed()));
             if (answer == null) {
                 return new Part(keys, null);
             }
             RegionReply.Values values = RegionCalls.as(RegionReply.Values.class, answer);
             if (values.error() != null) {
-                settle(values.error(), read, known::mayLearn, waiting);
+                resolve(values.error(), read, metLocks::mayLearn, waiting);
                 continue;
             }
             int count = values.values().size();
@@ -441,7 +441,7 @@ public final class SnapshotReader {
     ///
     /// @param passedOver start timestamps of those that commit after the snapshot, or never
     /// @param committed those whose locks are read as what they will become
-    private record Known(List<Timestamp> passedOver, List<CommittedTxn> committed) {
+    private record MetLocks(List<Timestamp> passedOver, List<CommittedTxn> committed) {
         /// Not what it was told before: a region that still tells of the lock cannot see through it.
         boolean mayLearn(Timestamp start) {
             return committed.size() < COMMITTED_MAX
@@ -450,7 +450,7 @@ public final class SnapshotReader {
     }
 
     private interface Question {
-        RegionRequest at(RegionHeader header, Timestamp read, Known known);
+        RegionRequest at(RegionHeader header, Timestamp read, MetLocks metLocks);
     }
 
     /// Null where it has to be asked again: borders moved, or a lock was in the way, of which more is known now.
@@ -463,8 +463,8 @@ public final class SnapshotReader {
             boolean readsThrough,
             Waiting waiting) {
         Timestamp read = snapshot.get();
-        Known known = learned;
-        Answer answer = ask(key, header -> question.at(header, read, known));
+        MetLocks metLocks = learned;
+        Answer answer = ask(key, header -> question.at(header, read, metLocks));
         if (answer == null) {
             waiting.pause();
             return null;
@@ -473,7 +473,7 @@ public final class SnapshotReader {
         if (found.error() == null) {
             return found;
         }
-        settle(found.error(), read, start -> readsThrough && known.mayLearn(start), waiting);
+        resolve(found.error(), read, start -> readsThrough && metLocks.mayLearn(start), waiting);
         return null;
     }
 
@@ -503,7 +503,7 @@ public final class SnapshotReader {
         }
     }
 
-    private void settle(
+    private void resolve(
             KeyError error, Timestamp read, Predicate<Timestamp> mayLearn, Waiting waiting) {
         if (!(error instanceof KeyError.Locked(LockInfo met))) {
             throw Check.unreachable("a read is never answered by " + error);
@@ -511,13 +511,13 @@ public final class SnapshotReader {
         if (resolver.isValidating(met) && waiting.spare()) {
             return;
         }
-        switch (resolver.settleForRead(met, read, mayLearn.test(met.start()))) {
-            case Settlement.Cleared() -> {}
-            case Settlement.PassOver() -> passOver(met.start());
-            case Settlement.ReadThrough(Timestamp commit) ->
+        switch (resolver.resolveForRead(met, read, mayLearn.test(met.start()))) {
+            case Resolution.Cleared() -> {}
+            case Resolution.PassOver() -> passOver(met.start());
+            case Resolution.ReadThrough(Timestamp commit) ->
                     learn(new CommittedTxn(met.start(), commit));
-            case Settlement.Held() -> waiting.forLock(met, "it is still committing");
-            case Settlement.Unreachable(String why) -> waiting.forLock(met, why);
+            case Resolution.Held() -> waiting.forLock(met, "it is still committing");
+            case Resolution.Unreachable(String why) -> waiting.forLock(met, why);
         }
     }
 
@@ -526,7 +526,7 @@ public final class SnapshotReader {
         try {
             SortedSet<Timestamp> passedOver = new TreeSet<>(learned.passedOver());
             passedOver.add(start);
-            learned = new Known(List.copyOf(passedOver), learned.committed());
+            learned = new MetLocks(List.copyOf(passedOver), learned.committed());
         } finally {
             lock.unlock();
         }
@@ -539,7 +539,7 @@ public final class SnapshotReader {
                     new TreeSet<>(Comparator.comparing(CommittedTxn::start));
             committed.addAll(learned.committed());
             committed.add(txn);
-            learned = new Known(learned.passedOver(), List.copyOf(committed));
+            learned = new MetLocks(learned.passedOver(), List.copyOf(committed));
         } finally {
             lock.unlock();
         }

@@ -13,7 +13,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.Backoff;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.LockResolver;
-import io.quorate.txn.lock.Settlement;
+import io.quorate.txn.lock.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public record VersionReader(RegionCalls calls, LockResolver resolver) {
                                 "only a lock stands in the way of a read");
                         return exported.result();
                     }
-                    why = settle(lock, query.until(), passedOver);
+                    why = resolve(lock, query.until(), passedOver);
                 }
                 case SendResult.Regroup() -> why = "its range changed";
                 case SendResult.Unavailable(String reason) -> why = reason;
@@ -63,16 +63,16 @@ public record VersionReader(RegionCalls calls, LockResolver resolver) {
     }
 
     /// Why the lock is still in the way; null if it is not.
-    private @Nullable String settle(LockInfo lock, Timestamp read, List<Timestamp> passedOver) {
-        return switch (resolver.settleForRead(lock, read, false)) {
-            case Settlement.Cleared() -> null;
-            case Settlement.PassOver() -> {
+    private @Nullable String resolve(LockInfo lock, Timestamp read, List<Timestamp> passedOver) {
+        return switch (resolver.resolveForRead(lock, read, false)) {
+            case Resolution.Cleared() -> null;
+            case Resolution.PassOver() -> {
                 passedOver.add(lock.start());
                 yield null;
             }
-            case Settlement.Held() -> "a transaction is still committing";
-            case Settlement.Unreachable(String why) -> why;
-            case Settlement.ReadThrough _ ->
+            case Resolution.Held() -> "a transaction is still committing";
+            case Resolution.Unreachable(String why) -> why;
+            case Resolution.ReadThrough _ ->
                     throw Check.unreachable("this reader reads through no lock");
         };
     }

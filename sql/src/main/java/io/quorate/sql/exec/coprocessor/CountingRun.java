@@ -33,7 +33,7 @@ final class CountingRun implements Run {
     @Override
     public Recall recall(Memo memo) {
         Recall recall = run.recall(memo);
-        keys += recall == Recall.UNABLE ? 0 : ((ColumnMemo) memo).rows();
+        keys += recall == Recall.UNABLE ? 0 : ((CachedColumns) memo).rows();
         return recall;
     }
 

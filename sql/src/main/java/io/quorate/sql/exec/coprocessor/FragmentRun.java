@@ -126,7 +126,7 @@ final class FragmentRun implements RowPrograms.Run {
 
     @Override
     public Recall recall(Memo memo) {
-        ColumnMemo known = (ColumnMemo) memo;
+        CachedColumns known = (CachedColumns) memo;
         if (!known.hasAll(sources)) {
             return Recall.UNABLE;
         }
@@ -153,7 +153,7 @@ final class FragmentRun implements RowPrograms.Run {
     public @Nullable Memo memo(@Nullable Memo earlier) {
         return memoRows < 0 || hasGivenUp
                 ? null
-                : ColumnMemo.of(sources, columns.columns(), memoRows, (ColumnMemo) earlier);
+                : CachedColumns.of(sources, columns.columns(), memoRows, (CachedColumns) earlier);
     }
 
     @Override

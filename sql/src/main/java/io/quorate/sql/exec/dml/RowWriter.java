@@ -236,7 +236,7 @@ final class RowWriter {
             @Nullable Object[] oldRow,
             ByteSlice newKey,
             @Nullable Object[] newRow) {
-        // The rows were laid aside since the first half, and without this.
+        // The old row was buffered between the halves without its hidden generated columns.
         compute(oldRow, true);
         ByteSlice newValue = rows.rowValue(newRow);
         if (oldKey.equals(newKey)) {

@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
 import java.lang.invoke.MethodHandles;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// The heads of single keys of all regions of a store, packed into few arrays: as objects they would take four times the memory,
 /// and the collector's time.
 ///
-/// It is divided by the keys' hashes. Each part is written like a log in a circle, so a new row takes the place of the
-/// oldest, and finds its rows by a table of their positions. Rows have [owners][#newOwner]: to forget all rows of one
-/// is to go on as another. The arrays go before the heap is short of room.
+/// It is sharded by key hash. Each shard is a circular log, in which a new row overwrites the oldest, with a hash table of
+/// positions. Rows have [owners][#newOwner]: a replica invalidates all its rows by becoming a new owner. The arrays are
+/// released before the heap runs short.
 ///
 /// A third of its memory is the budget for [CachedSpans].
 public final class RowCache {
-    /// Larger rows are not worth their room.
+    /// Larger rows are not cached.
     static final int ROW_BYTES_MAX = 4 << 10;
 
     private static final int PARTS = 16;
@@ -35,7 +35,7 @@ public final class RowCache {
     private static final int TABLE_SHARE = 5;
     private static final int SPAN_SHARE = 3;
 
-    /// Among so many places of the table a row has its own.
+    /// How many slots of the table are probed for a row.
     private static final int WAYS = 8;
 
     /// A place in the table: 16 bits of the key's hash above the row's position; 0 where there is none.
@@ -63,7 +63,7 @@ public final class RowCache {
         }
     }
 
-    /// What its arrays take, those included that the heap was short of and took back.
+    /// The size of its arrays, including those that the garbage collector took.
     public long bytes() {
         return bytes.get() + spanBudget.bytes();
     }
@@ -72,7 +72,7 @@ public final class RowCache {
         return spanBudget;
     }
 
-    /// One that has no rows yet.
+    /// A new owner id, which has no rows.
     int newOwner() {
         return owners.incrementAndGet();
     }
@@ -244,7 +244,7 @@ public final class RowCache {
             return (hash >>> PART_BITS) * WAYS & (tableSize - 1);
         }
 
-        /// Where the table says where the row is from now on: instead of one with such a hash, or of the oldest.
+        /// The slot for a row's new position: one with the same hash, or else the oldest.
         private int placeFor(int hash) {
             long[] places = table();
             int bucket = bucketOf(hash);

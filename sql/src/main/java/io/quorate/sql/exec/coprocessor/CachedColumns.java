@@ -10,13 +10,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Some columns of neighbouring rows of a table.
-record ColumnMemo(int rows, Map<ColumnSource, PackedColumn> columns, long bytes) implements Memo {
+record CachedColumns(int rows, Map<ColumnSource, PackedColumn> columns, long bytes)
+        implements Memo {
     private static final int COLUMN_BYTES = 64;
 
     /// @param read the sources' values in that many rows
     /// @param earlier others of the same rows
-    static ColumnMemo of(
-            List<ColumnSource> sources, Column[] read, int rows, @Nullable ColumnMemo earlier) {
+    static CachedColumns of(
+            List<ColumnSource> sources, Column[] read, int rows, @Nullable CachedColumns earlier) {
         Map<ColumnSource, PackedColumn> all =
                 earlier == null ? new HashMap<>() : new HashMap<>(earlier.columns);
         for (int i = 0; i < read.length; i++) {
@@ -28,7 +29,7 @@ record ColumnMemo(int rows, Map<ColumnSource, PackedColumn> columns, long bytes)
         for (PackedColumn column : all.values()) {
             bytes += COLUMN_BYTES + column.bytes();
         }
-        return new ColumnMemo(rows, Map.copyOf(all), bytes);
+        return new CachedColumns(rows, Map.copyOf(all), bytes);
     }
 
     boolean hasAll(List<ColumnSource> sources) {

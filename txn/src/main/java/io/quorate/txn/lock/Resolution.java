@@ -2,20 +2,20 @@ package io.quorate.txn.lock;
 
 import io.quorate.tso.api.Timestamp;
 
-/// What came of a lock that stood in the way.
-public sealed interface Settlement {
+/// The outcome of resolving a lock that blocked a request.
+public sealed interface Resolution {
     /// It is gone: try again.
-    record Cleared() implements Settlement {}
+    record Cleared() implements Resolution {}
 
     /// Its transaction goes on but will commit after the reader's snapshot: read past it.
-    record PassOver() implements Settlement {}
+    record PassOver() implements Resolution {}
 
     /// Its transaction is committed, within the reader's snapshot: the lock holds the value.
-    record ReadThrough(Timestamp commit) implements Settlement {}
+    record ReadThrough(Timestamp commit) implements Resolution {}
 
     /// Its transaction goes on: wait.
-    record Held() implements Settlement {}
+    record Held() implements Resolution {}
 
     /// The primary's region does not answer: wait and try again.
-    record Unreachable(String why) implements Settlement {}
+    record Unreachable(String why) implements Resolution {}
 }

@@ -9,24 +9,24 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.DecidedCache.Decision;
 
-/// What a region told of another transaction.
-sealed interface Asked {
-    record Decided(Decision decision) implements Asked {}
+/// A region's answer about the status of another transaction.
+sealed interface StatusAnswer {
+    record Decided(Decision decision) implements StatusAnswer {}
 
     /// It commits at `minCommit` or later, if at all.
-    record Live(Timestamp minCommit) implements Asked {}
+    record Live(Timestamp minCommit) implements StatusAnswer {}
 
-    record PessimisticLockGone() implements Asked {}
+    record PessimisticLockGone() implements StatusAnswer {}
 
     /// It is so long ago that its locks, too, are gone by now.
-    record Forgotten() implements Asked {}
+    record Forgotten() implements StatusAnswer {}
 
-    record Unreachable(String why) implements Asked {}
+    record Unreachable(String why) implements StatusAnswer {}
 
     /// A transaction with a key that is not prewritten yet gets its commit timestamp after that, so after this answer
     /// and after the caller's. A reader that waited for it instead might wait for someone who waits for the reader's own
     /// locks, and no detector would know.
-    static Asked of(SendResult sent, Timestamp caller) {
+    static StatusAnswer of(SendResult sent, Timestamp caller) {
         return switch (sent) {
             case SendResult.Answered(RegionReply.Answer answer)
                     when answer.error() instanceof KeyError.TooOld ->

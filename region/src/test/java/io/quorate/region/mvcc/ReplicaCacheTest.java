@@ -10,9 +10,9 @@ import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
-import io.quorate.region.known.KnownRows;
-import io.quorate.region.known.MemoCache;
-import io.quorate.region.known.RowCache;
+import io.quorate.region.cache.ColumnCache;
+import io.quorate.region.cache.ReplicaCache;
+import io.quorate.region.cache.RowCache;
 import io.quorate.region.skip.SkippingSnapshot;
 import io.quorate.region.testing.MemoryEngine;
 import io.quorate.region.testing.MemoryStorage;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Whoever recalls rows gets those that he would have read.
-class KnownRowsTest {
+class ReplicaCacheTest {
     private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 4;
     private static final int STEPS = 300;
     private static final int KEYS = 3_000;
@@ -85,7 +85,7 @@ class KnownRowsTest {
     private static final class World {
         private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
         private final Ticks clock = new Ticks();
-        private final KnownRows known;
+        private final ReplicaCache known;
         private final Random random;
         private long time = 10;
 
@@ -97,8 +97,8 @@ class KnownRowsTest {
         World(long seed) {
             random = new Random(seed);
             known =
-                    new KnownRows(
-                            new MemoCache(clock, random.nextInt(40_000), KEYS_MIN),
+                    new ReplicaCache(
+                            new ColumnCache(clock, random.nextInt(40_000), KEYS_MIN),
                             new RowCache(0));
             EngineBatch first = new EngineBatch();
             for (int i = 0; i < KEYS; i++) {
@@ -141,7 +141,7 @@ class KnownRowsTest {
                 case 1 -> lock();
                 case 2 -> {
                     if (random.nextInt(10) == 0) {
-                        known.forgetAll();
+                        known.invalidateAll();
                     }
                 }
                 default -> read();
@@ -212,7 +212,7 @@ class KnownRowsTest {
             KeyRange range = new KeyRange(key(first), last < KEYS ? key(last) : null);
             List<String> expected =
                     read(
-                            new KnownRows(new MemoCache(clock, 0, KEYS_MIN), new RowCache(0)),
+                            new ReplicaCache(new ColumnCache(clock, 0, KEYS_MIN), new RowCache(0)),
                             range,
                             at,
                             0);
@@ -229,11 +229,12 @@ class KnownRowsTest {
             return left;
         }
 
-        private List<String> read(KnownRows rows, KeyRange range, Timestamp at, int disturbance) {
+        private List<String> read(
+                ReplicaCache rows, KeyRange range, Timestamp at, int disturbance) {
             ListRun run = new ListRun();
             ByteSlice from = range.start();
             while (from != null) {
-                try (KnownRows.Look look = rows.look();
+                try (ReplicaCache.Fill look = rows.beginFill();
                         EngineSnapshot snapshot = engine.snapshot()) {
                     // Later than all who read now.
                     if (disturbance == 2 && writing.isEmpty()) {
@@ -285,8 +286,9 @@ class KnownRowsTest {
         }
         engine.write(batch);
         ListRun run = new ListRun();
-        try (KnownRows.Look look =
-                        new KnownRows(new MemoCache(new Ticks(), 0, 0), new RowCache(0)).look();
+        try (ReplicaCache.Fill look =
+                        new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), new RowCache(0))
+                                .beginFill();
                 EngineSnapshot snapshot = engine.snapshot()) {
             ProgramFeed.Fed fed =
                     ProgramFeed.run(

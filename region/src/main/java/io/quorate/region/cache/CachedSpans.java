@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
@@ -87,7 +87,7 @@ public final class CachedSpans {
     }
 
     /// Drops the span that has exactly this range, if there is one.
-    public void forget(KeyRange range) {
+    public void invalidate(KeyRange range) {
         lock.lock();
         try {
             Span span = spans.get(range.start());

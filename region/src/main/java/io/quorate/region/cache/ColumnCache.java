@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import io.quorate.common.env.Clock;
 import java.util.ArrayList;
@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Bounds what the regions of a store remember together.
+/// The memory budget and eviction of the cached ranges of all regions of a store.
 ///
-/// Something new takes the place of what was not used for a while. While all is in use nothing new is taken:
-/// a table larger than the cache would otherwise push itself out in a circle, and never find anything.
-public final class MemoCache {
+/// Only ranges that were not used lately are evicted. While all are in use, no new one is admitted: with plain LRU, repeated
+/// scans of a table larger than the cache would never hit.
+public final class ColumnCache {
     private static final long IN_USE_NANOS = 30_000_000_000L;
 
-    /// Looked at to make room for a new one.
+    /// How many ranges one attempt to make room examines.
     private static final int CANDIDATES = 4;
 
     private final Clock clock;
@@ -23,13 +23,13 @@ public final class MemoCache {
     private final int keysMin;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Those longest here, or found in use longest ago, in front. Guarded by `lock`.
-    private final LinkedHashSet<Stretch> stretches = new LinkedHashSet<>();
+    /// In order of admission, or of their last second chance. Guarded by `lock`.
+    private final LinkedHashSet<CachedRange> ranges = new LinkedHashSet<>();
 
     private final AtomicLong bytes = new AtomicLong();
 
-    /// @param keysMin fewer keys are not worth remembering
-    public MemoCache(Clock clock, long bytesMax, int keysMin) {
+    /// @param keysMin fewer keys are not worth caching
+    public ColumnCache(Clock clock, long bytesMax, int keysMin) {
         this.clock = clock;
         this.bytesMax = bytesMax;
         this.keysMin = keysMin;
@@ -47,21 +47,19 @@ public final class MemoCache {
         return clock.nanos();
     }
 
-    /// Whether something new would be taken; throws out for it what is not in use.
+    /// Whether a new range would be admitted. Evicts unused ranges to make room.
     boolean hasRoom() {
         if (bytes.get() < bytesMax) {
             return true;
         }
-        List<Stretch> victims = new ArrayList<>();
+        List<CachedRange> victims = new ArrayList<>();
         long unused = nowNanos() - IN_USE_NANOS;
         lock.lock();
         try {
-            for (int i = 0;
-                    i < CANDIDATES && bytes.get() >= bytesMax && !stretches.isEmpty();
-                    i++) {
-                Stretch oldest = stretches.removeFirst();
+            for (int i = 0; i < CANDIDATES && bytes.get() >= bytesMax && !ranges.isEmpty(); i++) {
+                CachedRange oldest = ranges.removeFirst();
                 if (oldest.usedNanos() - unused > 0) {
-                    stretches.addLast(oldest);
+                    ranges.addLast(oldest);
                 } else {
                     bytes.addAndGet(-oldest.bytes());
                     victims.add(oldest);
@@ -70,33 +68,33 @@ public final class MemoCache {
         } finally {
             lock.unlock();
         }
-        victims.forEach(Stretch::drop);
+        victims.forEach(CachedRange::drop);
         return bytes.get() < bytesMax;
     }
 
-    void add(Stretch stretch) {
+    void add(CachedRange cached) {
         lock.lock();
         try {
-            if (!stretch.isForgotten()) {
-                stretches.add(stretch);
-                bytes.addAndGet(stretch.bytes());
+            if (!cached.isInvalid()) {
+                ranges.add(cached);
+                bytes.addAndGet(cached.bytes());
             }
         } finally {
             lock.unlock();
         }
     }
 
-    /// Also for those that are about to be added.
-    void forget(Collection<Stretch> gone) {
+    /// Also keeps out a range whose [#add] is still to come.
+    void invalidate(Collection<CachedRange> gone) {
         if (gone.isEmpty()) {
             return;
         }
         lock.lock();
         try {
-            for (Stretch stretch : gone) {
-                stretch.forget();
-                if (stretches.remove(stretch)) {
-                    bytes.addAndGet(-stretch.bytes());
+            for (CachedRange cached : gone) {
+                cached.invalidate();
+                if (ranges.remove(cached)) {
+                    bytes.addAndGet(-cached.bytes());
                 }
             }
         } finally {

@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
@@ -7,13 +7,13 @@ import io.quorate.tso.api.Timestamp;
 import java.lang.ref.SoftReference;
 import org.jspecify.annotations.Nullable;
 
-/// Neighbouring rows that nobody changed since they were read, and what was made of them; the latter as long as the
-/// heap has room.
-public final class Stretch {
-    /// What it takes beside its memo, keys included.
+/// An entry of the column cache: a key range that is unchanged since it was read, and what a program decoded from its rows.
+/// The decoded data is softly referenced.
+public final class CachedRange {
+    /// The size without the memo, keys included.
     private static final int OWN_BYTES = 400;
 
-    private final KnownRows region;
+    private final ReplicaCache region;
     private final KeyRange range;
     private final int keys;
     private final Timestamp newest;
@@ -22,15 +22,15 @@ public final class Stretch {
     private volatile long usedNanos;
 
     /// Guarded by the cache's lock.
-    private boolean isForgotten;
+    private boolean isInvalid;
 
-    Stretch(KnownRows region, KnownRows.Reading reading, long usedNanos) {
+    CachedRange(ReplicaCache region, ReplicaCache.Candidate candidate, long usedNanos) {
         this.region = region;
-        this.range = reading.range();
-        this.keys = reading.keys();
-        this.newest = reading.newest();
-        this.memo = new SoftReference<>(reading.memo());
-        this.bytes = OWN_BYTES + reading.memo().bytes();
+        this.range = candidate.range();
+        this.keys = candidate.keys();
+        this.newest = candidate.newest();
+        this.memo = new SoftReference<>(candidate.memo());
+        this.bytes = OWN_BYTES + candidate.memo().bytes();
         this.usedNanos = usedNanos;
     }
 
@@ -38,17 +38,17 @@ public final class Stretch {
         return range;
     }
 
-    /// How many keys were looked at to make the memo.
+    /// How many keys were scanned to make the memo.
     public int keys() {
         return keys;
     }
 
-    /// Null where the heap was short of room: the rows have to be read again.
+    /// Null if the garbage collector took it: the rows have to be read again.
     public @Nullable Memo memo() {
         return memo.get();
     }
 
-    /// Whether a reader of a range that ends there may take it as a whole.
+    /// Whether it ends by `end` and has no version newer than `read`.
     ///
     /// @param end null for the end of all keys
     boolean isFor(@Nullable ByteSlice end, Timestamp read) {
@@ -56,7 +56,7 @@ public final class Stretch {
         return !newest.isAfter(read) && (end == null || own != null && own.compareTo(end) <= 0);
     }
 
-    /// Nobody finds it any more.
+    /// Removes it from its replica.
     void drop() {
         region.drop(this);
     }
@@ -73,11 +73,11 @@ public final class Stretch {
         usedNanos = nowNanos;
     }
 
-    boolean isForgotten() {
-        return isForgotten;
+    boolean isInvalid() {
+        return isInvalid;
     }
 
-    void forget() {
-        isForgotten = true;
+    void invalidate() {
+        isInvalid = true;
     }
 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a program over ranges at their regions and gives the results in the order of the keys.
 ///
-/// The first piece is small and fetched by the caller itself: mostly there is no more, or no more is
+/// The first batch is small and fetched by the caller itself: mostly there is no more, or no more is
 /// wanted. The rest is cut into parts, of which some are worked on at once, each by a thread that runs
-/// ahead of the reader until [#AHEAD_BYTES_MAX] wait for him.
-public final class ProgramPieces implements ProgramCursor {
+/// ahead of the reader until [#AHEAD_BYTES_MAX] wait for it.
+public final class ProgramBatches implements ProgramCursor {
     private static final int FIRST_KEYS = 1_024;
 
     /// What a region does for one request. It takes some ten milliseconds, longer where a program computes
@@ -78,7 +78,7 @@ public final class ProgramPieces implements ProgramCursor {
     }
 
     /// @param ranges in order, without overlaps
-    public ProgramPieces(Env env, SnapshotReader reader, List<KeyRange> ranges, Program program) {
+    public ProgramBatches(Env env, SnapshotReader reader, List<KeyRange> ranges, Program program) {
         this.env = env;
         this.reader = reader;
         this.program = program;
@@ -109,11 +109,11 @@ public final class ProgramPieces implements ProgramCursor {
                 if (parts.isEmpty()) {
                     return null;
                 }
-                Piece piece = take(parts.getFirst());
-                if (piece != null) {
-                    // The parts that run ahead hold pieces like it.
-                    StatementMemory.need((PARTS_AT_ONCE + 1L) * piece.result().length());
-                    return piece;
+                Piece batch = take(parts.getFirst());
+                if (batch != null) {
+                    // The parts that run ahead hold batches like it.
+                    StatementMemory.need((PARTS_AT_ONCE + 1L) * batch.result().length());
+                    return batch;
                 }
                 news = new Promise<>();
                 awaited = news;
@@ -216,10 +216,10 @@ public final class ProgramPieces implements ProgramCursor {
     }
 
     private static @Nullable Piece take(Part part) {
-        Piece piece = part.ready.pollFirst();
-        if (piece != null) {
-            part.readyBytes -= piece.result().length();
-            return piece;
+        Piece batch = part.ready.pollFirst();
+        if (batch != null) {
+            part.readyBytes -= batch.result().length();
+            return batch;
         }
         switch (part.failure) {
             case null -> {
@@ -257,9 +257,9 @@ public final class ProgramPieces implements ProgramCursor {
     private @Nullable KeyRange finished(Part part, KeyRange range, SnapshotReader.Run run) {
         lock.lock();
         try {
-            Piece piece = noted(range, run);
-            part.ready.addLast(piece);
-            part.readyBytes += piece.result().length();
+            Piece batch = noted(range, run);
+            part.ready.addLast(batch);
+            part.readyBytes += batch.result().length();
             part.rest = run.rest();
             boolean goesOn =
                     run.rest() != null

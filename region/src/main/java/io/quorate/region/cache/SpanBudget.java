@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

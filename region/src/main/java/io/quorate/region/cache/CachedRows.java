@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
 import java.util.Map;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// A replica's write-through cache of *heads*: the locks and newest versions of a key, as opaque bytes. Keys that were
 /// asked for alone are in the [RowCache], ranges that were scanned in [CachedSpans].
 ///
-/// A write updates the heads after the engine and before anybody hears that it is applied. A single key's head is added
+/// A write updates the heads after the engine and before it is reported as applied. A single key's head is added
 /// only if nothing was written to the region since before its reader's snapshot; the writer counts up first, so it
 /// finds a head that was added a moment before.
 public final class CachedRows {
@@ -54,22 +54,22 @@ public final class CachedRows {
         }
     }
 
-    void forgetAll() {
+    void invalidateAll() {
         owner = cache.newOwner();
         spans.clear();
     }
 
-    /// Before a snapshot is taken.
-    public Look look() {
-        return new Look(writes.get(), owner);
+    /// Call this before taking the snapshot.
+    public Reader reader() {
+        return new Reader(writes.get(), owner);
     }
 
-    /// What a reader finds, and may add, who takes his snapshot after this.
-    public final class Look {
+    /// One reader's access to the cache. Its snapshot must be taken after this is made.
+    public final class Reader {
         private final long writesBefore;
         private final int ownerBefore;
 
-        private Look(long writesBefore, int ownerBefore) {
+        private Reader(long writesBefore, int ownerBefore) {
             this.writesBefore = writesBefore;
             this.ownerBefore = ownerBefore;
         }

@@ -1,4 +1,4 @@
-package io.quorate.region.known;
+package io.quorate.region.cache;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
@@ -10,30 +10,30 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that one write changes: found and sorted once, when somebody wants to know them.
-final class Changes {
-    /// Null once they are sorted: it holds on to all that is written.
+/// The keys that one write changes, collected and sorted on first use.
+final class ChangedKeys {
+    /// Null once sorted, since it retains the whole write batch.
     private volatile @Nullable Supplier<? extends Collection<ByteSlice>> unsorted;
 
     private volatile ByteSlice @Nullable [] sorted;
 
     /// @param keys always the same
-    Changes(Supplier<? extends Collection<ByteSlice>> keys) {
+    ChangedKeys(Supplier<? extends Collection<ByteSlice>> keys) {
         unsorted = keys;
     }
 
-    /// In order; some more than once.
+    /// In order, with duplicates.
     List<ByteSlice> keys() {
-        // Asked for first: where it is gone, the others are there.
+        // Read before `sorted`: if it is null, `sorted` is set.
         Supplier<? extends Collection<ByteSlice>> keys = unsorted;
-        ByteSlice[] known = sorted;
-        if (known == null) {
-            known = Check.present(keys, "keys to sort").get().toArray(ByteSlice[]::new);
-            Arrays.sort(known);
-            sorted = known;
+        ByteSlice[] inOrder = sorted;
+        if (inOrder == null) {
+            inOrder = Check.present(keys, "keys to sort").get().toArray(ByteSlice[]::new);
+            Arrays.sort(inOrder);
+            sorted = inOrder;
             unsorted = null;
         }
-        return Arrays.asList(known);
+        return Arrays.asList(inOrder);
     }
 
     boolean touch(KeyRange range) {
@@ -41,7 +41,7 @@ final class Changes {
         return next < keys().size() && range.contains(keys().get(next));
     }
 
-    /// The place of that key, or else of the next one behind it.
+    /// The position of the first key that is not below this one.
     int firstFrom(ByteSlice key) {
         int place = Collections.binarySearch(keys(), key);
         return place < 0 ? -place - 1 : place;
