@@ -44,10 +44,6 @@ final class NodeThreads implements Tasks {
         return running.getCount() > 0;
     }
 
-    boolean hasEnded() {
-        return ended;
-    }
-
     /// Ends the threads that still wait for something, such as a retry's timeout.
     void end() {
         ended = true;

@@ -23,10 +23,6 @@ public final class MemoryPool {
         this.parent = parent;
     }
 
-    public static MemoryPool unlimited() {
-        return new MemoryPool("memory", Long.MAX_VALUE, null);
-    }
-
     public long heldBytes() {
         return heldBytes.get();
     }

@@ -83,14 +83,6 @@ final class Names {
         return list;
     }
 
-    /// Whether an operator stands here that is no grammar of its own.
-    boolean atOperator() {
-        Token token = tokens.peek();
-        return token.kind() == TokenKind.OPERATOR
-                || (token.kind() == TokenKind.SYMBOL && SYMBOL_OPERATORS.contains(token.text()))
-                || tokens.at("operator", "(");
-    }
-
     /// `+`, `->>`, `OPERATOR(pg_catalog.+)`.
     OperatorName operator() {
         if (!tokens.at("operator", "(")) {

@@ -59,18 +59,6 @@ public record SessionFormat(
                     0,
                     ObjectNames.NONE);
 
-    public SessionFormat withZone(Zone newZone) {
-        return new SessionFormat(
-                newZone,
-                dateStyle,
-                dateOrder,
-                intervalStyle,
-                extraFloatDigits,
-                byteaHex,
-                transactionMicros,
-                names);
-    }
-
     public SessionFormat withDates(DateStyle style, DateOrder order) {
         return new SessionFormat(
                 zone,
@@ -104,18 +92,6 @@ public record SessionFormat(
                 extraFloatDigits,
                 byteaHex,
                 micros,
-                names);
-    }
-
-    public SessionFormat withExtraFloatDigits(int digits) {
-        return new SessionFormat(
-                zone,
-                dateStyle,
-                dateOrder,
-                intervalStyle,
-                digits,
-                byteaHex,
-                transactionMicros,
                 names);
     }
 

@@ -127,11 +127,6 @@ public final class SqlArray implements ValueSize.Sized {
         return elements.clone();
     }
 
-    /// The same values under another element type with the same kind of datum.
-    public SqlArray withElementType(SqlType type) {
-        return new SqlArray(type, lengths, lowerBounds, elements);
-    }
-
     /// The same shape with other elements.
     public SqlArray withElements(SqlType type, @Nullable Object[] newElements) {
         return new SqlArray(type, lengths, lowerBounds, newElements);
