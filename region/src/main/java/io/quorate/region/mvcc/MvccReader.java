@@ -118,12 +118,6 @@ public final class MvccReader implements AutoCloseable {
         return Check.present(held, "who writes knows all locks");
     }
 
-    /// The lock whose transaction's fate the reader must learn before it can read the key.
-    public @Nullable LockInfo blockingLock(ByteSlice key, ReadView view) {
-        LockRecord lock = lock(key);
-        return lock != null && view.isBlockedBy(lock) ? lock.info(key) : null;
-    }
-
     /// What a reader sees of a key: a lock in his way, or else the value, if there is one.
     public record Seen(@Nullable LockInfo blocking, @Nullable ByteSlice value) {}
 

@@ -273,7 +273,7 @@ class CommandModelTest {
                 LockInfo lock;
                 try (EngineSnapshot snapshot = engine.snapshot();
                         MvccReader reader = new MvccReader(snapshot, KeyRange.ALL)) {
-                    lock = reader.blockingLock(key, new ReadView(Timestamp.MAX, List.of()));
+                    lock = reader.look(key, new ReadView(Timestamp.MAX, List.of())).blocking();
                 }
                 if (lock == null || !lock.start().isBefore(retention.safePoint())) {
                     return;
@@ -303,7 +303,7 @@ class CommandModelTest {
             for (int tries = 0; tries < 5; tries++) {
                 try (EngineSnapshot snapshot = engine.snapshot();
                         MvccReader reader = new MvccReader(snapshot, KeyRange.ALL)) {
-                    LockInfo blocking = reader.blockingLock(key, new ReadView(at, resolved));
+                    LockInfo blocking = reader.look(key, new ReadView(at, resolved)).blocking();
                     if (blocking == null) {
                         ByteSlice value = reader.valueAt(key, at);
                         return checkedRead(
@@ -334,7 +334,7 @@ class CommandModelTest {
             LockInfo lock;
             try (EngineSnapshot snapshot = engine.snapshot();
                     MvccReader reader = new MvccReader(snapshot, KeyRange.ALL)) {
-                lock = reader.blockingLock(key, new ReadView(Timestamp.MAX, List.of()));
+                lock = reader.look(key, new ReadView(Timestamp.MAX, List.of())).blocking();
             }
             if (lock != null) {
                 resolve(lock, next(), random.nextBoolean());

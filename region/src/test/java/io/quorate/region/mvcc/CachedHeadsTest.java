@@ -218,7 +218,8 @@ class CachedHeadsTest {
                             snapshot, KeyRange.ALL, List.of(key), 1, reader.view(), reader.look());
             if (isFresh) {
                 try (MvccReader plain = new MvccReader(snapshot, KeyRange.ALL)) {
-                    assertThat(found.blocking()).isEqualTo(plain.blockingLock(key, reader.view()));
+                    assertThat(found.blocking())
+                            .isEqualTo(plain.look(key, reader.view()).blocking());
                 }
             }
             if (found.blocking() == null) {
