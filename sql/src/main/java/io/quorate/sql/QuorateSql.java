@@ -27,6 +27,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.online.JobResumer;
 import io.quorate.sql.ddl.region.TableBoundaries;
 import io.quorate.sql.ddl.region.TableGroups;
@@ -51,6 +52,7 @@ import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.DatabaseAccess;
 import io.quorate.sql.session.service.Logins;
 import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.system.StatementsView;
 import io.quorate.sql.system.SystemCatalog;
 import io.quorate.sql.system.TableRegionsView;
@@ -200,14 +202,18 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         memory,
                         files,
                         processors);
+        DdlExecutor ddl = new DdlExecutor(schemas, meta, regions);
+        Sequences sequences = new Sequences(env, transactions);
+        ClusterSessions clusterSessions = new ClusterSessions(env, meta::nodes, new OwnSessions());
         services =
                 new Services(
                         env,
                         transactions,
                         meta,
                         schemas,
-                        new DdlExecutor(schemas, meta, regions),
-                        new Sequences(env, transactions),
+                        ddl,
+                        new DdlStatements(ddl, schemas, meta, clusterSessions, sequences),
+                        sequences,
                         new StatisticsKeeper(env, schemas),
                         new Binder(functions),
                         planner,
@@ -217,7 +223,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         limits,
                         files,
                         stages,
-                        new ClusterSessions(env, meta::nodes, new OwnSessions()),
+                        clusterSessions,
                         locks,
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         monitor,
@@ -427,11 +433,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             SqlSession session =
                     new SqlSession(
                             services,
-                            user,
-                            database,
-                            processId,
+                            new SessionLogin(schemas, user, database, processId, client),
                             settings,
-                            client,
                             () -> {
                                 if (sessions.remove(processId) != null) {
                                     slots.release();

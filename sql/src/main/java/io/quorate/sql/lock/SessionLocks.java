@@ -345,11 +345,18 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         ofStatement.clear();
     }
 
-    /// The statement runs again, and will take its session locks again.
-    public void restartStatement() {
-        ofStatement.forEach(hold -> hold.sessionCount--);
-        List<Hold> taken = ofStatement.stream().distinct().toList();
-        ofStatement.clear();
+    /// Marks the session locks that the statement has taken so far.
+    public int statementMark() {
+        return ofStatement.size();
+    }
+
+    /// The statement runs again from a mark, and will take its later session locks again.
+    public void restartStatement(int mark) {
+        List<Hold> later =
+                ofStatement.subList(Math.min(mark, ofStatement.size()), ofStatement.size());
+        later.forEach(hold -> hold.sessionCount--);
+        List<Hold> taken = later.stream().distinct().toList();
+        later.clear();
         releaseUnused(taken);
     }
 

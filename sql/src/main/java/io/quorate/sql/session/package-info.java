@@ -1,6 +1,5 @@
-/// One connection's conversation: settings, transactions, prepared statements and portals. It takes a
-/// statement from its text to its rows by way of parser, binder, planner and executor, and knows which
-/// errors of the transaction layer mean that a statement should simply run again.
+/// One connection's session. [io.quorate.sql.session.SqlSession] takes the calls of the protocol; `prepared` plans statements,
+/// `runner` runs them in the session's `transaction`, and `utility` has those without a plan.
 @NullMarked
 package io.quorate.sql.session;
 

@@ -177,40 +177,33 @@ public final class SchemaTransaction {
 
     // Statements.
 
-    /// Runs a DDL statement, again if a concurrent change has outdated what it looked up.
-    public <T> T runStatement(Supplier<T> statement, Runnable beforeRestart) {
+    /// Runs a DDL statement once. If it fails, its changes of the catalog are taken back.
+    public <T> T runStatement(Supplier<T> statement) {
         Check.that(!isInStatement, "DDL statements do not nest");
-        while (true) {
-            Catalog before = catalog();
-            requireValid();
-            Mark mark = mark();
-            TemporaryObjects.State temporaryMark = temporary.mark();
-            int savepoint = transaction.savepoint();
-            boolean isDone = false;
-            isInStatement = true;
-            mustRestart = false;
-            try {
-                T answer = statement.get();
-                requireRoom(before);
-                memory.resize(overlay.bytes());
-                lockFootprint(before);
-                isDone = true;
-                return answer;
-            } catch (QuorateException error) {
-                if (!mustRestart) {
-                    throw error;
-                }
-            } finally {
-                isInStatement = false;
-                if (!isDone) {
-                    rollbackTo(mark);
-                }
+        mustRestart = false;
+        Catalog before = catalog();
+        requireValid();
+        Mark mark = mark();
+        boolean isDone = false;
+        isInStatement = true;
+        try {
+            T answer = statement.get();
+            requireRoom(before);
+            memory.resize(overlay.bytes());
+            lockFootprint(before);
+            isDone = true;
+            return answer;
+        } finally {
+            isInStatement = false;
+            if (!isDone) {
+                rollbackTo(mark);
             }
-            transaction.rollbackTo(savepoint);
-            temporary.rollbackTo(temporaryMark);
-            beforeRestart.run();
-            Cancellation.check();
         }
+    }
+
+    /// Whether the last statement failed because a concurrent change outdated what it looked up. It now has the locks.
+    public boolean mustRestart() {
+        return mustRestart;
     }
 
     private void requireRoom(Catalog before) {

@@ -4,14 +4,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.Trees;
-import io.quorate.sql.parse.print.Identifiers;
 import java.util.List;
-import java.util.StringJoiner;
 
 /// Turns the WHERE clause of COPY FROM into a query over one row, whose values are its parameters.
 public final class CopyFilter {
@@ -21,16 +19,8 @@ public final class CopyFilter {
     public static Query query(
             Expression condition, TableDescriptor table, List<ColumnDescriptor> columns) {
         Trees.walk(condition, node -> check(node, table, columns));
-        StringJoiner values = new StringJoiner(", ");
-        for (int i = 0; i < columns.size(); i++) {
-            values.add("$" + (i + 1) + " AS " + Identifiers.quote(columns.get(i).name()));
-        }
-        String sql =
-                "SELECT FROM (SELECT %s) AS %s WHERE NULL"
-                        .formatted(values, Identifiers.quote(table.name()));
-        return Trees.rewrite(
-                (Query) Parser.parseStatement(sql),
-                node -> node instanceof Expression.NullLiteral ? condition : node);
+        return Statements.filterParameters(
+                table.name(), columns.stream().map(ColumnDescriptor::name).toList(), condition);
     }
 
     private static void check(Node node, TableDescriptor table, List<ColumnDescriptor> columns) {

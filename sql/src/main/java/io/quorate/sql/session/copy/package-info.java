@@ -1,5 +1,4 @@
-/// The text and csv formats of COPY, in both directions, as PostgreSQL's manual describes them under
-/// COPY, "File Formats". Fields here are strings; what they mean is their column's business.
+/// COPY in both directions, with the formats that PostgreSQL's manual describes under COPY, "File Formats".
 @NullMarked
 package io.quorate.sql.session.copy;
 

@@ -1,5 +1,5 @@
-/// Portals with a name. The protocol's Bind and SQL's DECLARE create them in one namespace, and both
-/// Execute and FETCH read either kind.
+/// Portals and cursors. The protocol's Bind and SQL's DECLARE create them in one namespace, and both Execute and FETCH
+/// read either kind.
 @NullMarked
 package io.quorate.sql.session.portal;
 

@@ -6,6 +6,7 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.api.ClientLimits;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.statistics.StatisticsKeeper;
 import io.quorate.sql.exec.runtime.Stages;
@@ -29,6 +30,7 @@ public record Services(
         ClusterMeta meta,
         SchemaManager schemas,
         DdlExecutor ddl,
+        DdlStatements ddlStatements,
         Sequences sequences,
         StatisticsKeeper statistics,
         Binder binder,

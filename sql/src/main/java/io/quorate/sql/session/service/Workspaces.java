@@ -1,5 +1,7 @@
 package io.quorate.sql.session.service;
 
+import io.quorate.sql.exec.spill.NodeMemory;
+import io.quorate.sql.exec.spill.TemporaryFiles;
 import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.session.setting.Settings;
 import java.util.ArrayDeque;
@@ -11,20 +13,22 @@ import org.jspecify.annotations.Nullable;
 /// Where the statements of a session hold their rows: whatever happens to a statement, what it held goes
 /// with the session at the latest.
 public final class Workspaces {
-    private final Services services;
+    private final NodeMemory memory;
+    private final TemporaryFiles files;
     private final Settings settings;
     private final Deque<Workspace> open = new ArrayDeque<>();
     private @Nullable Workspace shared;
 
-    public Workspaces(Services services, Settings settings) {
-        this.services = services;
+    public Workspaces(NodeMemory memory, TemporaryFiles files, Settings settings) {
+        this.memory = memory;
+        this.files = files;
         this.settings = settings;
     }
 
     /// A new one, with the quota of this moment. Give it back to [#close].
     public Workspace open() {
         long quotaBytes = settings.forStatements().workBytes();
-        Workspace workspace = new Workspace(services.memory(), services.files(), quotaBytes);
+        Workspace workspace = new Workspace(memory, files, quotaBytes);
         open.add(workspace);
         return workspace;
     }

@@ -225,12 +225,14 @@ public final class Settings {
         return forStatements;
     }
 
-    /// Whether `client_min_messages` lets a notice through. INFO always passes.
-    public boolean admits(Notice notice) {
+    /// Passes a notice on if `client_min_messages` lets it through. INFO always passes.
+    public void send(Notice notice) {
         List<String> levels = SettingCatalog.MESSAGE_LEVELS;
         String level = key(notice.severity());
-        return level.equals("info")
-                || levels.indexOf(level) >= levels.indexOf(require("client_min_messages"));
+        if (level.equals("info")
+                || levels.indexOf(level) >= levels.indexOf(require("client_min_messages"))) {
+            notices.accept(notice);
+        }
     }
 
     /// The settings that are sent to the client. The same map until something changes.
@@ -291,8 +293,7 @@ public final class Settings {
         String accepted =
                 definition.rule().accept(new ValueRule.Input(name, value, require(name), warnings));
         if (definition.ignores(accepted)) {
-            notices.accept(
-                    new Notice("NOTICE", "01000", "\"" + name + "\" has no effect", null, null));
+            send(new Notice("NOTICE", "01000", "\"" + name + "\" has no effect", null, null));
         }
         return accepted;
     }
@@ -359,7 +360,7 @@ public final class Settings {
     }
 
     private void warn(ErrorCode code, String message) {
-        notices.accept(new Notice("WARNING", code.sqlState(), message, null, null));
+        send(new Notice("WARNING", code.sqlState(), message, null, null));
     }
 
     private static String cannotChange(SettingDefinition definition) {

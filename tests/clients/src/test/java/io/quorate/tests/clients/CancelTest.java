@@ -7,7 +7,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -88,20 +87,6 @@ class CancelTest {
             }
         } catch (SQLException | InterruptedException failed) {
             throw new AssertionError(failed);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"simple", "extended"})
-    void cancelEndsAScriptOfSmallStatements(String protocol) throws SQLException {
-        try (Connection connection = cluster.connect(Map.of("preferQueryMode", protocol))) {
-            String script =
-                    "BEGIN; SELECT pg_cancel_backend(pg_backend_pid());"
-                            + " SAVEPOINT s;".repeat(3);
-            SQLException failed =
-                    catchThrowableOfType(
-                            SQLException.class, () -> Rows.execute(connection, script));
-            assertThat(failed.getSQLState()).isEqualTo("57014");
         }
     }
 

@@ -1,0 +1,126 @@
+package io.quorate.sql.ddl;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.DefinitionBinder.BoundView;
+import io.quorate.sql.catalog.MaterializedQuery;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.stored.Dependencies;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW: a table made for the rows of a query.
+final class CreateTableAs {
+    private final DdlExecutor ddl;
+    private final DdlStatementSession session;
+    private final Runnable adopt;
+
+    /// @param adopt gives the new table its owner
+    CreateTableAs(DdlExecutor ddl, DdlStatementSession session, Runnable adopt) {
+        this.ddl = ddl;
+        this.session = session;
+        this.adopt = adopt;
+    }
+
+    /// Returns the command tag.
+    String run(TableStatement.CreateTableAs create) {
+        String tag = create.materializedView() ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+        if (!(create.source() instanceof Query query)) {
+            throw DdlErrors.unsupported("CREATE TABLE AS EXECUTE", create.position());
+        }
+        TableDescriptor table;
+        if (create.materializedView()) {
+            Schema schema = session.changes().known();
+            BoundView bound = session.definitions().view(query);
+            if (Dependencies.of(bound.query(), schema).stream()
+                    .anyMatch(target -> session.changes().temporary().hasRelation(target.oid()))) {
+                throw new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "materialized views must not use temporary tables or views");
+            }
+            table = createTable(definition(create, bound.columns()));
+            if (table == null) {
+                return tag;
+            }
+            MaterializedQuery kept = new MaterializedQuery(bound.query(), create.withData());
+            table = ddl.keepQuery(table, kept, session);
+        } else {
+
+            table = createTable(definition(create, session.columnsOf(query)));
+            if (table == null) {
+                return tag;
+            }
+        }
+        if (!create.withData()) {
+            return tag;
+        }
+        try (Execution rows =
+                table.query() == null
+                        ? session.run(query)
+                        : session.run(table.query().definition())) {
+            return "SELECT " + ddl.fill(table, rows, session);
+        }
+    }
+
+    /// Null where IF NOT EXISTS found one.
+    private @Nullable TableDescriptor createTable(TableStatement.CreateTable create) {
+        TableDescriptor table = ddl.createTable(create, session);
+        adopt.run();
+        return table;
+    }
+
+    private TableStatement.CreateTable definition(
+            TableStatement.CreateTableAs create, List<OutputColumn> columns) {
+        List<Name> names = create.columns();
+        if (names.size() > columns.size()) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR, "too many column names were specified");
+        }
+        List<TableStatement.TableElement> elements = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            OutputColumn column = columns.get(i);
+            int position = create.position();
+            Name name = i < names.size() ? names.get(i) : new Name(column.name(), position);
+            SqlType type = column.type().kind() == TypeKind.UNKNOWN ? SqlType.TEXT : column.type();
+            if (type.sameTypeAs(SqlType.RECORD) || type.kind() == TypeKind.PSEUDO) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_TABLE_DEFINITION,
+                        "column \"" + name.text() + "\" has pseudo-type " + type.format());
+            }
+            long domain = column.declared().domain();
+            TypeName typeName =
+                    domain == 0
+                            ? Deparser.typeName(type, session.changes().known(), List.of())
+                            : Deparser.userType(
+                                    domain, false, session.changes().known(), List.of());
+            elements.add(
+                    new TableStatement.ColumnDefinition(name, typeName, null, List.of(), position));
+        }
+        return new TableStatement.CreateTable(
+                create.persistence(),
+                create.ifNotExists(),
+                create.name(),
+                elements,
+                List.of(),
+                null,
+                null,
+                null,
+                create.accessMethod(),
+                create.storage(),
+                create.onCommit(),
+                create.tablespace(),
+                create.position());
+    }
+}

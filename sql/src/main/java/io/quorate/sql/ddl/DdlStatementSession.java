@@ -1,0 +1,39 @@
+package io.quorate.sql.ddl;
+
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.Statement;
+import java.util.List;
+import java.util.Map;
+
+/// What [DdlStatements] needs of a session, beyond what the single changes do.
+public interface DdlStatementSession extends DdlSession {
+    /// Throws unless the session's role may run the statement against the schema as changed so far.
+    void authorize(Statement statement);
+
+    /// Runs work with another role's privileges.
+    void actAs(long role, Runnable work);
+
+    /// Runs work with a schema at the front of the search path.
+    void inSchema(String name, Runnable work);
+
+    Relation requireRelation(QualifiedName name);
+
+    /// The columns of a query that the client wrote; throws unless its role may run it.
+    List<OutputColumn> columnsOf(Query query);
+
+    /// Begins such a query.
+    Execution run(Query query);
+
+    /// The defaults of a database or role after the SET or RESET of an ALTER statement.
+    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change);
+
+    boolean isInBlock();
+
+    int processId();
+}

@@ -1,0 +1,279 @@
+package io.quorate.sql.ddl;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.activity.ClusterSessions;
+import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.database.CrossDatabaseNames;
+import io.quorate.sql.ddl.database.Databases;
+import io.quorate.sql.ddl.database.Extensions;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.role.Roles;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.ddl.table.SequenceChanges;
+import io.quorate.sql.ddl.type.RowTypeUsers;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.RoleStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.sequence.Sequences;
+import io.quorate.tso.api.ClusterMeta;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/// Authorizes DDL statements, hands each to the code that carries it out, and gives what it creates an owner. One per node.
+public final class DdlStatements {
+    private final DdlExecutor ddl;
+    private final SchemaManager schemas;
+    private final ClusterMeta meta;
+    private final ClusterSessions sessions;
+    private final Sequences sequences;
+
+    public DdlStatements(
+            DdlExecutor ddl,
+            SchemaManager schemas,
+            ClusterMeta meta,
+            ClusterSessions sessions,
+            Sequences sequences) {
+        this.ddl = ddl;
+        this.schemas = schemas;
+        this.meta = meta;
+        this.sessions = sessions;
+        this.sequences = sequences;
+    }
+
+    /// Runs a statement on tables, other objects or roles, or ADMIN UPGRADE CATALOG. Returns the command tag.
+    public String run(Statement statement, DdlStatementSession session) {
+        return keepingRowTypes(
+                session,
+                () ->
+                        switch (statement) {
+                            case RoleStatement role -> alterRoles(role, session);
+                            case UtilityStatement.UpgradeCatalog _ -> {
+                                new DefinitionUpgrade(schemas, session).run();
+                                yield "ADMIN UPGRADE CATALOG";
+                            }
+                            default -> authorized(statement, session);
+                        });
+    }
+
+    /// Runs a statement, then updates what uses the row types of the tables that it changed.
+    public static String keepingRowTypes(DdlSession session, Supplier<String> statement) {
+        Schema before = session.changes().known();
+        String tag = statement.get();
+        RowTypeUsers.update(before, session);
+        return tag;
+    }
+
+    /// Checks the statement against the schema that it changes, and so again if it restarts.
+    private String authorized(Statement statement, DdlStatementSession session) {
+        Schema before = session.changes().known();
+        CrossDatabaseNames.refuseIn(statement, before);
+        session.authorize(statement);
+        // The statement's expressions could change the role.
+        long creator = session.principal().oid();
+        Runnable adopt = () -> Ownership.adopt(creator, before, schemas.catalog(), session);
+        String tag =
+                switch (statement) {
+                    case TableStatement table -> carryOut(table, session, adopt);
+                    case ObjectStatement object -> carryOut(object, session, adopt);
+                    default ->
+                            throw DdlErrors.unsupported(
+                                    "this statement in CREATE SCHEMA", statement.position());
+                };
+        adopt.run();
+        return tag;
+    }
+
+    /// @param adopt gives owners to what the statement has created so far
+    private String carryOut(TableStatement statement, DdlStatementSession session, Runnable adopt) {
+        return switch (statement) {
+            case TableStatement.CreateTable create -> {
+                ddl.createTable(create, session);
+                yield "CREATE TABLE";
+            }
+            case TableStatement.CreateIndex create -> {
+                ddl.createIndex(create, false, session);
+                yield "CREATE INDEX";
+            }
+            case TableStatement.AlterTable alter -> {
+                ddl.alterTable(alter, session);
+                yield "ALTER " + alter.kind().sql();
+            }
+            case TableStatement.CreateTableAs create ->
+                    new CreateTableAs(ddl, session, adopt).run(create);
+        };
+    }
+
+    private String carryOut(
+            ObjectStatement statement, DdlStatementSession session, Runnable adopt) {
+        return switch (statement) {
+            case ObjectStatement.Drop drop -> {
+                ddl.drop(drop, session);
+                yield "DROP " + drop.kind().sql();
+            }
+            case ObjectStatement.Truncate truncate -> {
+                ddl.truncate(truncate, session);
+                yield "TRUNCATE TABLE";
+            }
+            case ObjectStatement.CreateSequence create -> {
+                ddl.createSequence(create, session);
+                yield "CREATE SEQUENCE";
+            }
+            case ObjectStatement.CommentOn comment -> {
+                ddl.comment(comment, session);
+                yield "COMMENT";
+            }
+            case ObjectStatement.CreateView create -> {
+                ddl.createView(create, session);
+                yield "CREATE VIEW";
+            }
+            case ObjectStatement.CreateSchema create -> {
+                createSchema(create, session, adopt);
+                yield "CREATE SCHEMA";
+            }
+            case ObjectStatement.AlterObject alter when alter.kind() == ObjectKind.DATABASE -> {
+                alterDatabase(alter, session);
+                yield "ALTER DATABASE";
+            }
+            case ObjectStatement.AlterObject alter -> {
+                ddl.alterObject(alter, session);
+                yield "ALTER " + alter.kind().sql();
+            }
+            case ObjectStatement.CreateEnum create -> {
+                ddl.createEnum(create, session);
+                yield "CREATE TYPE";
+            }
+            case ObjectStatement.AddEnumValue add -> {
+                ddl.addEnumValue(add, session);
+                yield "ALTER TYPE";
+            }
+            case ObjectStatement.RenameEnumValue rename -> {
+                ddl.renameEnumValue(rename, session);
+                yield "ALTER TYPE";
+            }
+            case ObjectStatement.CreateComposite create -> {
+                ddl.createComposite(create, session);
+                yield "CREATE TYPE";
+            }
+            case ObjectStatement.AlterComposite alter -> {
+                ddl.alterComposite(alter, session);
+                yield "ALTER TYPE";
+            }
+            case ObjectStatement.AlterDomain alter -> {
+                ddl.alterDomain(alter, session);
+                yield "ALTER DOMAIN";
+            }
+            case ObjectStatement.CreateDomain create -> {
+                ddl.createDomain(create, session);
+                yield "CREATE DOMAIN";
+            }
+            case ObjectStatement.RefreshMaterializedView refresh -> {
+                session.actAs(
+                        Acls.owner(
+                                session.changes().known(),
+                                session.requireRelation(refresh.name()).oid()),
+                        () -> ddl.refresh(refresh, session));
+                yield "REFRESH MATERIALIZED VIEW";
+            }
+            case ObjectStatement.AlterSequence alter -> {
+                new SequenceChanges(session).alter(alter);
+                yield "ALTER SEQUENCE";
+            }
+            case ObjectStatement.CreateDatabase create -> {
+                refuseInBlock("CREATE DATABASE", session);
+                databases(session)
+                        .create(create, (oid, owner) -> Ownership.change(oid, owner, session));
+                yield "CREATE DATABASE";
+            }
+            case ObjectStatement.AlterDatabase alter -> {
+                databases(session).alter(alter);
+                yield "ALTER DATABASE";
+            }
+            case ObjectStatement.DropDatabase drop -> {
+                refuseInBlock("DROP DATABASE", session);
+                DatabaseDescriptor dropped =
+                        session.changes().known().catalog().database(drop.name().text());
+                if (drop.force() && dropped != null && !session.principal().isSuperuser()) {
+                    sessions.in(dropped.oid())
+                            .forEach(
+                                    other -> session.principal().requireSignal(other.user(), true));
+                }
+                databases(session).drop(drop);
+                yield "DROP DATABASE";
+            }
+            case ObjectStatement.CreateExtension create -> {
+                Extensions.create(create, session);
+                yield "CREATE EXTENSION";
+            }
+        };
+    }
+
+    private String alterRoles(RoleStatement statement, DdlStatementSession session) {
+        session.authorize(statement);
+        if (statement instanceof RoleStatement.AlterSetting alter) {
+            UnaryOperator<Map<String, String>> change =
+                    defaults -> session.changedDefaults(defaults, alter.setting());
+            if (alter.role() != null) {
+                Roles.alterSettings(alter.role(), alter.database(), change, session);
+                return "ALTER ROLE";
+            }
+            if (alter.database() != null) {
+                databases(session).alterSettings(alter.database().text(), change);
+                return "ALTER DATABASE";
+            }
+        }
+        return ddl.run(statement, session);
+    }
+
+    /// The statements inside run as the schema's owner, and see the new schema first.
+    private void createSchema(
+            ObjectStatement.CreateSchema create, DdlStatementSession session, Runnable adopt) {
+        String name = ddl.createSchema(create, session);
+        if (name == null) {
+            return;
+        }
+        adopt.run();
+        Schema schema = session.changes().known();
+        NamespaceDescriptor made = Check.present(schema.namespace(name), "it was just created");
+        Runnable elements =
+                () ->
+                        Namespaces.inCreationOrder(create.elements())
+                                .forEach(element -> authorized(element, session));
+        session.actAs(Acls.owner(schema, made.oid()), () -> session.inSchema(name, elements));
+    }
+
+    private Databases databases(DdlStatementSession session) {
+        return new Databases(
+                schemas.env(), meta, sessions, sequences, session, session.processId());
+    }
+
+    private void alterDatabase(ObjectStatement.AlterObject alter, DdlStatementSession session) {
+        String name = alter.name().last();
+        switch (alter.action()) {
+            case AlterAction.RenameTo rename ->
+                    databases(session).rename(name, rename.name().text());
+            case AlterAction.OwnerTo change ->
+                    Ownership.change(databases(session).open(name).oid(), change.owner(), session);
+            default -> throw DdlErrors.unsupported("this form of ALTER DATABASE", alter.position());
+        }
+    }
+
+    private static void refuseInBlock(String command, DdlStatementSession session) {
+        if (session.isInBlock()) {
+            throw new QuorateException(
+                    ErrorCode.ACTIVE_SQL_TRANSACTION,
+                    command + " cannot run inside a transaction block");
+        }
+    }
+}

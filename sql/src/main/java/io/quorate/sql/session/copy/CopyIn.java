@@ -1,0 +1,230 @@
+package io.quorate.sql.session.copy;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.CopyInSink;
+import io.quorate.sql.api.Session;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.RepeatedInsert;
+import io.quorate.sql.exec.constraint.DuplicateKey;
+import io.quorate.sql.exec.load.TableLoad;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.row.TableRows;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.encoding.TypeBinary;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// COPY FROM STDIN.
+final class CopyIn implements CopyInSink {
+    /// So many rows are checked against unique indexes at once.
+    private static final int ROWS_PER_LOCK = 1000;
+
+    private final SessionScope session;
+    private final TableDescriptor table;
+    private final List<ColumnDescriptor> columns;
+    private final Schema schema;
+    private final RepeatedInsert insert;
+    private final @Nullable CompiledPlan filter;
+
+    /// The current row, as the parameters of `context`.
+    private final @Nullable Object[] values;
+
+    private final ExecutionContext context;
+
+    /// Null if the rows go into the transaction.
+    private final @Nullable TableLoad load;
+
+    /// Commits a COPY that stands alone, so that an error comes instead of the number of rows.
+    private final Runnable onEnd;
+
+    private final CopyOptions options;
+    private final CopyReader decoder;
+    private final SessionFormat format;
+    private long rows;
+
+    /// The relation that COPY names, the table that holds its rows, and the columns of the input.
+    record Target(Relation named, TableDescriptor table, List<ColumnDescriptor> columns) {
+        List<String> names() {
+            return columns.stream().map(ColumnDescriptor::name).toList();
+        }
+
+        List<@Nullable SqlType> types() {
+            List<@Nullable SqlType> types = new ArrayList<>();
+            columns.forEach(column -> types.add(column.type()));
+            return types;
+        }
+    }
+
+    /// @param plan inserts one row, whose values are its parameters
+    /// @param filter returns a row for one that is wanted; null without WHERE
+    CopyIn(
+            SessionScope session,
+            StatementContext statement,
+            Target target,
+            CopyOptions options,
+            CompiledPlan plan,
+            @Nullable CompiledPlan filter,
+            Runnable onEnd) {
+        this.session = session;
+        this.options = options;
+        this.filter = filter;
+        this.onEnd = onEnd;
+        table = target.table();
+        columns = target.columns();
+        schema = statement.schema();
+        format = session.format();
+        insert = new RepeatedInsert(plan);
+        values = new Object[columns.size()];
+        context = statement.execution(values);
+        load = session.transactions().allowsLoadInto(table) ? newLoad() : null;
+        decoder =
+                options.binary()
+                        ? new BinaryCopyDecoder(columns.size(), this::binaryRow)
+                        : new CopyDecoder(options, table.name(), target.names(), this::textRow);
+    }
+
+    private TableLoad newLoad() {
+        List<IndexDescriptor> indexes =
+                table.secondary().stream()
+                        .filter(index -> index.state() != IndexDescriptor.State.DELETE_ONLY)
+                        .toList();
+        return session.transactions()
+                .changes()
+                .newLoad(new TableRows(table), indexes, context.workspace(), this::duplicate);
+    }
+
+    private QuorateException duplicate(IndexDescriptor index, @Nullable Object[] row, long line) {
+        QuorateException error = DuplicateKey.error(table, index, row, format, schema);
+        return line == TableLoad.NO_LINE ? error : error.withContext(line(line));
+    }
+
+    @Override
+    public int columnCount() {
+        return columns.size();
+    }
+
+    @Override
+    public boolean binary() {
+        return options.binary();
+    }
+
+    @Override
+    public void data(ByteSlice piece) {
+        decoder.data(piece);
+    }
+
+    @Override
+    public String finish() {
+        decoder.finish();
+        String warning = decoder instanceof CopyDecoder text ? text.warning() : null;
+        if (warning != null) {
+            session.notice(new Session.Notice("WARNING", "01000", warning, null, null));
+        }
+        insert.finish(context);
+        context.transaction().endStatement();
+        if (load != null) {
+            load.finish();
+        }
+        onEnd.run();
+        return "COPY " + rows;
+    }
+
+    @Override
+    public void abort(String reason) {
+        // The session fails the transaction, which takes the rows back.
+    }
+
+    private void textRow(List<@Nullable String> fields) {
+        for (int i = 0; i < values.length; i++) {
+            values[i] = decoded(columns.get(i), fields.get(i));
+        }
+        row();
+    }
+
+    private void binaryRow(List<@Nullable ByteSlice> fields) {
+        for (int i = 0; i < values.length; i++) {
+            ByteSlice field = fields.get(i);
+            try {
+                values[i] =
+                        field == null
+                                ? null
+                                : TypeBinary.decode(columns.get(i).type(), field, format);
+            } catch (QuorateException error) {
+                throw error.withContext(line() + ", column " + columns.get(i).name());
+            }
+        }
+        row();
+    }
+
+    private void row() {
+        Cancellation.step();
+        try {
+            if (!isWanted()) {
+                return;
+            }
+            if (load == null) {
+                insert.row(context);
+            } else {
+                insert.load(context, load, decoder.lineNumber());
+            }
+        } catch (QuorateException error) {
+            // A text decoder adds the line itself.
+            throw options.binary() ? error.withContext(line()) : error;
+        }
+        rows++;
+        try {
+            if (load != null) {
+                load.endRow();
+            } else if (rows % ROWS_PER_LOCK == 0) {
+                context.transaction().endStatement();
+                insert.endBatch(context);
+            }
+        } catch (QuorateException error) {
+            // Any row of the batch may be the cause.
+            throw error.withContext(
+                    "COPY " + table.name() + ", up to line " + decoder.lineNumber());
+        }
+    }
+
+    private boolean isWanted() {
+        if (filter == null) {
+            return true;
+        }
+        try (Execution execution = filter.start(context)) {
+            return execution.next() != null;
+        }
+    }
+
+    private @Nullable Object decoded(ColumnDescriptor column, @Nullable String field) {
+        if (field == null) {
+            return null;
+        }
+        try {
+            return TypeText.decode(column.type(), field, format);
+        } catch (QuorateException error) {
+            throw error.withContext(
+                    line() + ", column " + column.name() + ": " + CopyDecoder.excerpt(field));
+        }
+    }
+
+    private String line() {
+        return line(decoder.lineNumber());
+    }
+
+    private String line(long number) {
+        return "COPY " + table.name() + ", line " + number;
+    }
+}

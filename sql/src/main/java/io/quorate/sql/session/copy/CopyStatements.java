@@ -1,0 +1,200 @@
+package io.quorate.sql.session.copy;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RelationColumn;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// COPY, both ways. Into a table it runs an INSERT once per row, in the session's transaction or as a bulk load; out of one,
+/// or of a query, it runs a SELECT.
+public final class CopyStatements {
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final StatementPlanner planner;
+    private final StatementRunner runner;
+
+    public CopyStatements(SessionScope session, StatementPlanner planner, StatementRunner runner) {
+        this.session = session;
+        this.planner = planner;
+        this.runner = runner;
+        transactions = session.transactions();
+    }
+
+    public Portal.Outcome run(UtilityStatement.Copy copy, StatementContext context) {
+        if (!(copy.end() instanceof UtilityStatement.CopyEnd.Client)) {
+            throw DdlErrors.unsupported(
+                    "COPY with a file or program on the server", copy.position());
+        }
+        CopyOptions options = CopyOptions.of(copy.options(), copy.from());
+        return copy.from()
+                ? new Portal.Outcome.CopyIn(from(copy, options, context))
+                : new Portal.Outcome.CopyOut(to(copy, options, context));
+    }
+
+    private CopyIn from(UtilityStatement.Copy copy, CopyOptions options, StatementContext parent) {
+        if (!(copy.source() instanceof UtilityStatement.CopySource.Table source)) {
+            throw new QuorateException(
+                    ErrorCode.SYNTAX_ERROR, "COPY query is only allowed with COPY TO");
+        }
+        boolean standsAlone = transactions.takeStandsAlone();
+        RowStatement insert =
+                RowStatement.of(schema -> planInsert(targetOf(source, schema), options, schema));
+        StatementContext context = runner.admitChild(parent, insert, standsAlone);
+        Schema schema = context.schema();
+        CopyIn.Target target = targetOf(source, schema);
+        Expression where = copy.where();
+        CompiledPlan filter =
+                where == null
+                        ? null
+                        : planner.plan(
+                                CopyFilter.query(where, target.table(), target.columns()),
+                                schema,
+                                target.types());
+        return new CopyIn(
+                session,
+                context,
+                target,
+                options,
+                insert.planFor(schema),
+                filter,
+                standsAlone ? runner::commit : () -> {});
+    }
+
+    private CopyIn.Target targetOf(UtilityStatement.CopySource.Table source, Schema bound) {
+        return transactions.resolve(
+                bound,
+                schema -> {
+                    Relation named = relation(source.name(), schema);
+                    return new CopyIn.Target(named, table(named), columns(source, named));
+                });
+    }
+
+    private CompiledPlan planInsert(CopyIn.Target target, CopyOptions options, Schema schema) {
+        options.requireColumns(target.names(), name -> target.table().column(name) != null);
+        Statement insert = Statements.insertParameters(nameOf(target.named()), target.names());
+        CompiledPlan plan = planner.plan(insert, schema, target.types());
+        transactions.requireWritable(plan.physical(), "COPY FROM");
+        return plan;
+    }
+
+    private CopyOut to(UtilityStatement.Copy copy, CopyOptions options, StatementContext parent) {
+        if (options.matchHeader()) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
+        }
+        RowStatement query = RowStatement.of(schema -> planQuery(copy.source(), options, schema));
+        StatementContext context = runner.admitChild(parent, query, false);
+        return new CopyOut(session, context, query.planFor(context.schema()), options);
+    }
+
+    private CompiledPlan planQuery(
+            UtilityStatement.CopySource source, CopyOptions options, Schema schema) {
+        Statement query =
+                switch (source) {
+                    case UtilityStatement.CopySource.Rows rows -> rows.statement();
+                    case UtilityStatement.CopySource.Table table ->
+                            transactions.resolve(schema, seen -> selectOf(table, seen));
+                };
+        CompiledPlan plan = planner.plan(query, schema, List.of());
+        options.requireColumns(
+                plan.physical().columns().stream().map(OutputColumn::name).toList(),
+                name ->
+                        source instanceof UtilityStatement.CopySource.Table table
+                                && relation(table.name(), schema).columns().stream()
+                                        .anyMatch(column -> column.name().equals(name)));
+        transactions.requireWritable(plan.physical(), plan.physical().kind().name());
+        return plan;
+    }
+
+    private Statement selectOf(UtilityStatement.CopySource.Table source, Schema schema) {
+        Relation relation = relation(source.name(), schema);
+        if (relation instanceof ViewDescriptor) {
+            throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "cannot copy from view \"" + relation.name() + "\"")
+                    .withHint("Try the COPY (SELECT ...) TO variant.");
+        }
+        List<String> names =
+                source.columns().isEmpty()
+                        ? copied(relation).stream().map(RelationColumn::name).toList()
+                        : source.columns().stream().map(Name::text).toList();
+        return Statements.selectColumns(names, nameOf(relation));
+    }
+
+    private Relation relation(QualifiedName name, Schema schema) {
+        schema.refuseOtherDatabase(name.parts());
+        return session.requireRelation(name, schema);
+    }
+
+    private static QualifiedName nameOf(Relation relation) {
+        return Statements.name(relation.schema(), relation.name());
+    }
+
+    /// The table that holds the rows of a table or partition.
+    private static TableDescriptor table(Relation relation) {
+        return switch (relation) {
+            case TableDescriptor table -> table;
+            case TablePart part -> part.table();
+            case ViewDescriptor _, SystemView _ ->
+                    throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "cannot copy to \"" + relation.name() + "\"");
+        };
+    }
+
+    private static List<ColumnDescriptor> columns(
+            UtilityStatement.CopySource.Table source, Relation named) {
+        TableDescriptor table = table(named);
+        List<ColumnDescriptor> columns = new ArrayList<>();
+        for (Name name : source.columns()) {
+            ColumnDescriptor column = table.column(name.text());
+            if (column == null) {
+                throw new QuorateException(
+                                ErrorCode.UNDEFINED_COLUMN,
+                                "column \""
+                                        + name.text()
+                                        + "\" of relation \""
+                                        + named.name()
+                                        + "\" does not exist")
+                        .withPosition(name.position());
+            }
+            columns.add(column);
+        }
+        if (columns.isEmpty()) {
+            copied(named).forEach(column -> columns.add((ColumnDescriptor) column));
+        }
+        return columns;
+    }
+
+    /// What COPY means without a list of columns: those that are not computed.
+    private static List<? extends RelationColumn> copied(Relation relation) {
+        return relation.columns().stream()
+                .filter(column ->
+                        !(column instanceof ColumnDescriptor stored && stored.isGenerated()))
+                .toList();
+    }
+}

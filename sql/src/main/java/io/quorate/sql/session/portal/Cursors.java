@@ -1,0 +1,271 @@
+package io.quorate.sql.session.portal;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.sql.api.Prepared;
+import io.quorate.sql.catalog.SystemView.OpenCursor;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.ast.UtilityStatement.Fetch;
+import io.quorate.sql.session.prepared.SessionMemory;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.prepared.StatementKinds;
+import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.transaction.TransactionListener;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.txn.api.Isolation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A session's cursors and protocol portals by name. Each ends with its transaction, or with a rollback
+/// to an earlier savepoint; a cursor WITH HOLD survives a commit.
+public final class Cursors implements PortalOwner, TransactionListener {
+    /// A portal with its operators.
+    private static final int PORTAL_BYTES = 2 << 10;
+
+    private final TransactionState transactions;
+    private final SessionMemory memory;
+    private final Workspaces workspaces;
+    private final Map<String, Entry> open = new TreeMap<>();
+
+    private enum Lifetime {
+        TRANSACTION,
+        SESSION_IF_COMMITTED,
+        SESSION
+    }
+
+    /// @param savepoints how many savepoints enclose the portal
+    private record Entry(NamedPortal portal, Lifetime lifetime, int savepoints, Charge charge) {}
+
+    /// @param bytes of its statement and parameters
+    private record Charge(Reservation memory, long bytes) {}
+
+    public Cursors(TransactionState transactions, SessionMemory memory, Workspaces workspaces) {
+        this.transactions = transactions;
+        this.memory = memory;
+        this.workspaces = workspaces;
+    }
+
+    /// Closes the portal and throws if there is no memory for it.
+    ///
+    /// @param hold whether the portal outlives a commit
+    /// @param savepoints how many exist now
+    public void add(NamedPortal portal, long parameterBytes, boolean hold, int savepoints) {
+        requireFree(portal.name());
+        open.put(
+                portal.name(),
+                new Entry(
+                        portal,
+                        hold ? Lifetime.SESSION_IF_COMMITTED : Lifetime.TRANSACTION,
+                        savepoints,
+                        charge(portal, parameterBytes)));
+    }
+
+    private Charge charge(NamedPortal portal, long parameterBytes) {
+        StatementHandle handle = (StatementHandle) portal.statement();
+        long bytes =
+                PORTAL_BYTES
+                        + parameterBytes
+                        + handle.treeBytes()
+                        + handle.planBytes()
+                        + handle.text().length()
+                        + 2L * portal.name().length();
+        if (portal.name().isEmpty()) {
+            return new Charge(memory.running().open("a portal"), bytes);
+        }
+        try {
+            return new Charge(memory.state().reserve("a cursor or portal", bytes), bytes);
+        } catch (QuorateException refused) {
+            portal.close();
+            throw refused;
+        }
+    }
+
+    /// The unnamed portal is statement memory during its request. One that outlives it takes that charge over.
+    public void chargeUnnamed() {
+        Entry entry = open.get("");
+        if (entry != null) {
+            Reservation held = entry.charge().memory();
+            held.force(Math.max(held.bytes(), entry.charge().bytes()));
+        }
+    }
+
+    @Override
+    public void suspended(String name) {
+        Entry entry = open.get(name);
+        if (entry != null) {
+            entry.charge().memory().growTo(entry.charge().bytes() + memory.statement().peakBytes());
+        }
+    }
+
+    /// 42P03 where the name is taken.
+    public void requireFree(String name) {
+        if (open.containsKey(name)) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_CURSOR, "cursor \"" + name + "\" already exists");
+        }
+    }
+
+    public @Nullable NamedPortal find(String name) {
+        Entry entry = open.get(name);
+        return entry == null ? null : entry.portal();
+    }
+
+    /// 34000 where there is none.
+    public NamedPortal require(String name) {
+        NamedPortal portal = find(name);
+        if (portal == null) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_CURSOR_NAME, "cursor \"" + name + "\" does not exist");
+        }
+        return portal;
+    }
+
+    /// For `pg_cursors`, without the unnamed portal.
+    public List<OpenCursor> listed() {
+        List<OpenCursor> listed = new ArrayList<>();
+        open.forEach((name, entry) -> {
+            if (!name.isEmpty()) {
+                NamedPortal portal = entry.portal();
+                String text = ((StatementHandle) portal.statement()).text();
+                boolean holdable = entry.lifetime() != Lifetime.TRANSACTION;
+                listed.add(
+                        new OpenCursor(
+                                name,
+                                text,
+                                holdable,
+                                portal.isScrollable(),
+                                portal.openedMicros()));
+            }
+        });
+        return listed;
+    }
+
+    public void closeAll() {
+        closeIf(_ -> true);
+    }
+
+    /// Computes the remaining rows of cursors WITH HOLD, while their transaction can still read.
+    @Override
+    public void beforeCommit() {
+        for (Entry entry : open.values()) {
+            if (entry.lifetime() == Lifetime.SESSION_IF_COMMITTED
+                    && entry.portal() instanceof DeclaredCursor cursor) {
+                cursor.materialize();
+            }
+        }
+    }
+
+    @Override
+    public void endTransaction(boolean committed) {
+        closeIf(entry ->
+                committed
+                        ? entry.lifetime() == Lifetime.TRANSACTION
+                        : entry.lifetime() != Lifetime.SESSION);
+        open.replaceAll(
+                (_, entry) -> new Entry(entry.portal(), Lifetime.SESSION, 0, entry.charge()));
+    }
+
+    /// RELEASE: what was opened under the released savepoints now belongs to the enclosing one.
+    @Override
+    public void release(int savepointsLeft) {
+        open.replaceAll((_, entry) ->
+                new Entry(
+                        entry.portal(),
+                        entry.lifetime(),
+                        Math.min(entry.savepoints(), savepointsLeft),
+                        entry.charge()));
+    }
+
+    @Override
+    public void rollbackTo(int savepointsBefore) {
+        closeIf(entry -> entry.savepoints() > savepointsBefore);
+    }
+
+    @Override
+    public void requireUsable(Prepared statement) {
+        StatementHandle handle = (StatementHandle) statement;
+        if (handle.hasPlan()
+                || (!handle.isEmpty() && !StatementKinds.endsFailure(handle.statement()))) {
+            transactions.requireUsable();
+        }
+    }
+
+    /// A suspended portal without its own snapshot would see the writes of a later statement, so it is
+    /// materialized first.
+    @Override
+    public void starting(Prepared statement) {
+        if (open.size() <= 1) {
+            return;
+        }
+        boolean keepsView = keepsView((StatementHandle) statement);
+        for (Entry entry : List.copyOf(open.values())) {
+            // A suspended FETCH also depends on its cursor's position.
+            if (entry.portal() instanceof BoundPortal bound
+                    && (!keepsView
+                            || utilityOf((StatementHandle) bound.statement()) instanceof Fetch)) {
+                bound.materialize();
+            }
+        }
+    }
+
+    @Override
+    public long clockMicros() {
+        return transactions.clock().nowMicros();
+    }
+
+    @Override
+    public void closed(String name) {
+        Entry gone = open.remove(name);
+        if (gone != null) {
+            gone.charge().memory().release();
+        }
+    }
+
+    @Override
+    public Workspace openWorkspace() {
+        return workspaces.open();
+    }
+
+    @Override
+    public void closeWorkspace(@Nullable Workspace workspace) {
+        workspaces.close(workspace);
+    }
+
+    /// Whether the portals that survive the statement still read the same data after it.
+    private boolean keepsView(StatementHandle handle) {
+        if (handle.hasPlan()) {
+            return !handle.writes() && transactions.isolation() != Isolation.READ_COMMITTED;
+        }
+        Statement utility = utilityOf(handle);
+        return utility == null
+                || StatementKinds.endsFailure(utility)
+                || utility instanceof Fetch
+                || utility instanceof SessionStatement.ShowRegions
+                || utility instanceof UtilityStatement.CloseCursor
+                || utility instanceof UtilityStatement.Deallocate
+                || utility instanceof SessionStatement.ShowNodes
+                || utility instanceof SessionStatement.Show;
+    }
+
+    private static @Nullable Statement utilityOf(StatementHandle handle) {
+        return handle.hasPlan() || handle.isEmpty() ? null : handle.statement();
+    }
+
+    private void closeIf(Predicate<Entry> condition) {
+        if (!open.isEmpty()) {
+            for (Entry entry : List.copyOf(open.values())) {
+                if (condition.test(entry)) {
+                    entry.portal().close();
+                }
+            }
+        }
+    }
+}

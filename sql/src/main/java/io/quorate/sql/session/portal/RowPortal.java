@@ -1,0 +1,124 @@
+package io.quorate.sql.session.portal;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.StatementResult;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.state.Activity;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The portal of a statement that reads or changes rows. It runs at its first execution.
+public final class RowPortal implements QueryPortal {
+    private final StatementRunner runner;
+    private final Activity activity;
+    private final StatementHandle handle;
+    private final RowStatement statement;
+
+    /// Null before it runs and after it is closed.
+    private @Nullable StatementResult result;
+
+    private boolean isBegun;
+    private boolean isDone;
+    private long affectedRows;
+    private long returnedRows;
+
+    RowPortal(
+            StatementRunner runner,
+            Activity activity,
+            StatementHandle handle,
+            RowStatement statement) {
+        this.runner = runner;
+        this.activity = activity;
+        this.handle = handle;
+        this.statement = statement;
+    }
+
+    @Override
+    public List<ResultColumn> columns() {
+        return handle.columns();
+    }
+
+    @Override
+    public boolean returnsRows() {
+        return handle.returnsRows();
+    }
+
+    @Override
+    public Outcome execute(int rowsMax, RowSink sink) {
+        activity.runs(handle.text());
+        boolean succeeded = false;
+        try {
+            if (!isBegun) {
+                begin(rowsMax > 0);
+            }
+            isDone =
+                    isDone
+                            || result == null
+                            || !result.fetch(
+                                    rowsMax,
+                                    row -> {
+                                        sink.row(row);
+                                        returnedRows++;
+                                    });
+            succeeded = true;
+            return isDone ? new Outcome.Complete(tag()) : new Outcome.Suspended();
+        } catch (QuorateException error) {
+            throw runner.visible(error);
+        } finally {
+            if (!succeeded) {
+                close();
+            }
+        }
+    }
+
+    @Override
+    public void declare() {
+        activity.runs(handle.text());
+        begin(true);
+    }
+
+    @Override
+    public boolean isStable() {
+        return result == null || result.isStable();
+    }
+
+    @Override
+    public void close() {
+        StatementResult open = result;
+        result = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    public RowStatement statement() {
+        return statement;
+    }
+
+    /// The plan that it ran by.
+    public CompiledPlan plan() {
+        return Check.present(statement.lastPlan(), "it has been planned");
+    }
+
+    private void begin(boolean inParts) {
+        StatementResult begun = runner.run(statement, inParts);
+        result = begun;
+        affectedRows = begun.affectedRows();
+        isBegun = true;
+    }
+
+    private String tag() {
+        return switch (plan().physical().kind()) {
+            case SELECT -> "SELECT " + returnedRows;
+            case INSERT -> "INSERT 0 " + affectedRows;
+            case UPDATE -> "UPDATE " + affectedRows;
+            case DELETE -> "DELETE " + affectedRows;
+            case MERGE -> "MERGE " + affectedRows;
+        };
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorate.sql.session.prepared;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.Session.ScriptStatement;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.schema.SchemaManager;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.option.StageChoice;
+import io.quorate.sql.session.plancache.CachedPlan;
+import io.quorate.sql.session.plancache.PlanCache;
+import io.quorate.sql.session.plancache.PlanSpace;
+import io.quorate.sql.session.plancache.StatementText;
+import io.quorate.sql.session.state.SessionScope;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The plans that a session finds by the texts it is sent. A session that sees another schema than the
+/// node's newest, since it has temporary tables or changes the schema, finds none; nor one that has its
+/// statements planned in another way.
+public final class CachedPlans {
+    /// The parameter types of a statement that declares none.
+    public static final int[] UNDECLARED = {};
+
+    private static final int REPEATED_MAX = 16;
+
+    /// These plans may outlive their cache entries, so only small ones are kept.
+    private static final int REPEATED_BYTES_MAX = 8 << 10;
+
+    private final SessionScope session;
+    private final SchemaManager schemas;
+    private final PlanCache plans;
+    private final StatementText text = new StatementText();
+    private @Nullable PlanSpace lastSpace;
+
+    /// Scripts whose plans are for one text alone, each in the place of its text's hash. A client that repeats
+    /// itself gets the same statement, and nothing is made for it.
+    private final @Nullable Repeated[] repeated = new Repeated[REPEATED_MAX];
+
+    private record Repeated(PlanSpace space, String sql, List<ScriptStatement> script) {}
+
+    public CachedPlans(SessionScope session, SchemaManager schemas, PlanCache plans) {
+        this.session = session;
+        this.schemas = schemas;
+        this.plans = plans;
+    }
+
+    /// Where the plans are that fit this session now.
+    private @Nullable PlanSpace space() {
+        Schema schema = session.schema();
+        if (schema != schemas.catalog().schema(schema.databaseOid())
+                || !schemas.leases().isLeased(schema.catalog())
+                || session.stages() != StageChoice.AUTO) {
+            return null;
+        }
+        List<String> searchPath = session.searchPath();
+        PlanSpace space = lastSpace;
+        if (space == null || !space.isFor(schema, searchPath)) {
+            space = plans.space(schema, searchPath);
+            lastSpace = space;
+        }
+        return space;
+    }
+
+    /// The only statement of a text; null if its plan is not known.
+    public @Nullable List<ScriptStatement> findScript(String sql) {
+        PlanSpace space = space();
+        if (space == null) {
+            return null;
+        }
+        int place = sql.hashCode() & (REPEATED_MAX - 1);
+        Repeated same = repeated[place];
+        if (same != null && same.space() == space && same.sql().equals(sql)) {
+            return same.script();
+        }
+        CachedPlan plan = space.find(sql, text);
+        StatementHandle handle = handle(sql, UNDECLARED, plan, space);
+        if (handle == null) {
+            return null;
+        }
+        List<ScriptStatement> script = List.of(handle);
+        if (plan instanceof CachedPlan.OfText && plan.bytes() <= REPEATED_BYTES_MAX) {
+            repeated[place] = new Repeated(space, sql, script);
+        }
+        return script;
+    }
+
+    /// @param declared the type OIDs of the parameters, 0 where the statement decides
+    public @Nullable StatementHandle find(String sql, int[] declared) {
+        PlanSpace space = space();
+        if (space == null) {
+            return null;
+        }
+        CachedPlan known =
+                isDeclared(declared) ? space.findSame(key(sql, declared)) : space.find(sql, text);
+        return handle(sql, declared, known, space);
+    }
+
+    /// Null where no plan is known for its values, and where a literal is refused by its type: the error is that of whoever
+    /// plans the statement.
+    private @Nullable StatementHandle handle(
+            String sql, int[] declared, @Nullable CachedPlan known, PlanSpace space) {
+        if (known == null) {
+            return null;
+        }
+        @Nullable Object[] literals;
+        try {
+            literals = known.literals(text, session::format);
+        } catch (QuorateException refused) {
+            return null;
+        }
+        if (!known.serves(literals)) {
+            return null;
+        }
+        return StatementHandle.ofKnown(
+                session, sql, session.typesOf(declared), known, literals, space.schema());
+    }
+
+    /// Remembers the plan that was made for a text.
+    ///
+    /// @param literals those of the plan's binding, none of them open
+    /// @param planner plans the same statement anew with some of its literals open
+    void learn(
+            String sql,
+            int[] declared,
+            CompiledPlan plan,
+            OpenLiterals literals,
+            Function<OpenLiterals, CompiledPlan> planner) {
+        PlanSpace space = space();
+        if (space == null) {
+            return;
+        }
+        if (isDeclared(declared)) {
+            space.learnSame(key(sql, declared), plan, literals);
+        } else {
+            space.learn(sql, text, plan, literals, planner);
+        }
+    }
+
+    private static boolean isDeclared(int[] declared) {
+        for (int oid : declared) {
+            if (oid != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// No text begins like this.
+    private static String key(String sql, int[] declared) {
+        return '\0' + Arrays.toString(declared) + sql;
+    }
+}

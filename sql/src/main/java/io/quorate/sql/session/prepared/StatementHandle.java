@@ -1,0 +1,365 @@
+package io.quorate.sql.session.prepared;
+
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.api.Prepared;
+import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.api.Session.ScriptStatement;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.monitor.NormalizedStatement;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.plancache.CachedPlan;
+import io.quorate.sql.session.plancache.PlanChoice;
+import io.quorate.sql.session.plancache.PlanSpace;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SqlType;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A prepared statement: its tree and, for one that reads or changes rows, the plan made for the last
+/// schema it met.
+public final class StatementHandle implements Prepared, ScriptStatement {
+    private static final @Nullable Object[] NO_LITERALS = {};
+
+    // Read from the text when first asked for.
+    private @Nullable Statement statement;
+    private final String text;
+    private final List<@Nullable SqlType> declaredTypes;
+    private final boolean returnsRows;
+    private List<ResultColumn> columns;
+    private final @Nullable Object[] literals;
+    private @Nullable CachedPlan known;
+    private List<SqlType> parameterTypes = List.of();
+
+    // Made when first asked for.
+    private int @Nullable [] parameterOids;
+
+    private @Nullable CompiledPlan plan;
+    private @Nullable Schema plannedFor;
+    private List<String> plannedPath = List.of();
+    private final PlanChoice choice = new PlanChoice();
+
+    /// For plans of single runs; null until one is made.
+    private @Nullable BoundStatement bound;
+
+    /// Whether it belongs to another statement, and nobody has its columns before it runs.
+    private boolean isInner;
+
+    private boolean hasPlan;
+    private boolean writes;
+    private long treeBytes;
+    private long planBytes;
+
+    /// 0 until it is asked for.
+    private long queryId;
+
+    /// How long its first plan took; -1 once that is reported, or if the plan came from the cache.
+    private long planningNanos = -1;
+
+    /// A dropped plan serves again while something else, such as the plan cache, keeps it alive.
+    private @Nullable Dropped dropped;
+
+    private record Dropped(WeakReference<CompiledPlan> plan, WeakReference<Schema> schema) {}
+
+    /// For a statement with a plan.
+    static StatementHandle ofRows(
+            SessionScope session,
+            Statement statement,
+            String text,
+            List<@Nullable SqlType> declaredTypes,
+            CompiledPlan plan,
+            Schema schema) {
+        StatementHandle handle =
+                new StatementHandle(
+                        statement,
+                        text,
+                        declaredTypes,
+                        plan.physical().returnsRows(),
+                        columnsOf(session, plan.physical().columns()),
+                        null,
+                        NO_LITERALS);
+        handle.planned(plan, schema, session.searchPath());
+        return handle;
+    }
+
+    /// For a plan that was found by the text.
+    ///
+    /// @param literals the values that the plan leaves open
+    static StatementHandle ofKnown(
+            SessionScope session,
+            String text,
+            List<@Nullable SqlType> declaredTypes,
+            CachedPlan known,
+            @Nullable Object[] literals,
+            Schema schema) {
+        CompiledPlan plan = known.plan();
+        StatementHandle handle =
+                new StatementHandle(
+                        null,
+                        text,
+                        declaredTypes,
+                        plan.physical().returnsRows(),
+                        columnsOf(session, plan.physical().columns()),
+                        known,
+                        literals);
+        handle.planned(plan, schema, session.searchPath());
+        handle.planBytes = known.bytes();
+        return handle;
+    }
+
+    /// For any other; `columns` is null where it returns no rows.
+    public static StatementHandle ofUtility(
+            SessionScope session,
+            Statement statement,
+            String text,
+            @Nullable List<OutputColumn> columns) {
+        return new StatementHandle(
+                statement,
+                text,
+                List.of(),
+                columns != null,
+                columns == null ? List.of() : columnsOf(session, columns),
+                null,
+                NO_LITERALS);
+    }
+
+    public static StatementHandle empty() {
+        return new StatementHandle(null, "", List.of(), false, List.of(), null, NO_LITERALS);
+    }
+
+    private StatementHandle(
+            @Nullable Statement statement,
+            String text,
+            List<@Nullable SqlType> declaredTypes,
+            boolean returnsRows,
+            List<ResultColumn> columns,
+            @Nullable CachedPlan known,
+            @Nullable Object[] literals) {
+        this.statement = statement;
+        this.text = text;
+        this.declaredTypes = declaredTypes;
+        this.returnsRows = returnsRows;
+        this.columns = columns;
+        this.known = known;
+        this.literals = literals;
+    }
+
+    private static List<ResultColumn> columnsOf(SessionScope session, List<OutputColumn> outputs) {
+        ResultColumn[] columns = new ResultColumn[outputs.size()];
+        for (int i = 0; i < columns.length; i++) {
+            columns[i] = new Column(session, outputs.get(i));
+        }
+        return List.of(columns);
+    }
+
+    void planned(CompiledPlan newPlan, Schema schema, List<String> searchPath) {
+        plan = newPlan;
+        hasPlan = true;
+        writes = newPlan.physical().writes();
+        planBytes = PlanSpace.planBytes();
+        dropped = null;
+        bound = null;
+        plannedFor = schema;
+        plannedPath = searchPath;
+        parameterTypes = newPlan.physical().parameterTypes();
+        parameterOids = null;
+    }
+
+    /// The plan, if it was made for just this schema and search path.
+    @Nullable CompiledPlan planFor(Schema schema, List<String> searchPath) {
+        if (dropped != null) {
+            plan = dropped.plan().get();
+            plannedFor = dropped.schema().get();
+            dropped = null;
+        }
+        return plannedFor == schema && plannedPath.equals(searchPath) ? plan : null;
+    }
+
+    /// The tree as it was bound last, if that was for just this schema and search path.
+    @Nullable BoundStatement boundFor(Schema schema, List<String> searchPath) {
+        return planFor(schema, searchPath) == null ? null : bound;
+    }
+
+    /// Takes what the statement is bound to, in the schema for which it was planned last.
+    void bound(BoundStatement statement) {
+        bound = statement;
+    }
+
+    PlanChoice choice() {
+        return choice;
+    }
+
+    /// Whether it is the plan for all values.
+    public boolean isGeneric(CompiledPlan other) {
+        return other == plan;
+    }
+
+    /// For DECLARE and EXPLAIN, whose parameters are those of the statement inside them.
+    public void inheritParameters(StatementHandle inner) {
+        parameterTypes = inner.parameterTypes;
+        parameterOids = null;
+    }
+
+    public boolean writes() {
+        return writes;
+    }
+
+    public boolean hasPlan() {
+        return hasPlan;
+    }
+
+    public long planBytes() {
+        return planBytes;
+    }
+
+    /// 0 until it is measured.
+    public long treeBytes() {
+        return treeBytes;
+    }
+
+    void treeBytes(long bytes) {
+        treeBytes = bytes;
+    }
+
+    /// Frees the plan; the next run makes it again.
+    void dropPlan() {
+        if (plan != null && plannedFor != null) {
+            dropped = new Dropped(new WeakReference<>(plan), new WeakReference<>(plannedFor));
+        }
+        plan = null;
+        plannedFor = null;
+        bound = null;
+        known = null;
+    }
+
+    /// Frees the syntax tree of a statement that is all of its text. False if it had none.
+    boolean dropTree() {
+        boolean hadTree = statement != null;
+        statement = null;
+        return hadTree;
+    }
+
+    /// The tree; the empty statement has none.
+    public Statement statement() {
+        Statement tree = statement;
+        if (tree == null) {
+            tree = SelectInto.asCreateTable(Parser.parseScript(text).getFirst().statement());
+            statement = tree;
+        }
+        return tree;
+    }
+
+    /// What the plan was found by; null for one that was made for this statement.
+    public @Nullable CachedPlan known() {
+        return known;
+    }
+
+    /// The values of a plan that leaves literals open.
+    public @Nullable Object[] literals() {
+        return literals;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    /// As `pg_stat_statements` shows it.
+    public long queryId() {
+        if (queryId == 0 && known != null) {
+            queryId = known.queryId().get();
+        }
+        if (queryId == 0) {
+            queryId = new NormalizedStatement(text).queryId();
+            if (known != null) {
+                known.queryId().set(queryId);
+            }
+        }
+        return queryId;
+    }
+
+    StatementHandle plannedIn(long nanos) {
+        planningNanos = nanos;
+        return this;
+    }
+
+    public long takePlanningNanos() {
+        long nanos = planningNanos;
+        planningNanos = -1;
+        return nanos;
+    }
+
+    List<@Nullable SqlType> declaredTypes() {
+        return declaredTypes;
+    }
+
+    public List<SqlType> parameters() {
+        return parameterTypes;
+    }
+
+    @Override
+    public int[] parameterTypes() {
+        int[] oids = parameterOids;
+        if (oids == null) {
+            oids = parameterTypes.stream().mapToInt(SqlType::oid).toArray();
+            parameterOids = oids;
+        }
+        return oids;
+    }
+
+    @Override
+    public List<ResultColumn> columns() {
+        return columns;
+    }
+
+    @Override
+    public boolean returnsRows() {
+        return returnsRows;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return statement == null && text.isEmpty();
+    }
+
+    public StatementHandle asInner() {
+        isInner = true;
+        return this;
+    }
+
+    /// Its columns; null if it returns no rows.
+    public @Nullable List<OutputColumn> outputs() {
+        return returnsRows
+                ? columns.stream().map(column -> ((Column) column).output()).toList()
+                : null;
+    }
+
+    /// Takes the columns of a new plan; false if the client relies on the old ones.
+    boolean changeColumns(SessionScope session, List<OutputColumn> outputs, Client client) {
+        List<ResultColumn> changed = columnsOf(session, outputs);
+        if (!isInner && !client.redescribe(this, changed)) {
+            return false;
+        }
+        columns = changed;
+        return true;
+    }
+
+    /// Whether another plan's columns are what clients were told of.
+    boolean hasColumns(List<OutputColumn> others) {
+        if (others.size() != columns.size()) {
+            return false;
+        }
+        for (int i = 0; i < others.size(); i++) {
+            Column column = (Column) columns.get(i);
+            if (!column.name().equals(others.get(i).name())
+                    || !column.type().equals(others.get(i).type())) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

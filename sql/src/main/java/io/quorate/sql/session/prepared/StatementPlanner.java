@@ -1,0 +1,237 @@
+package io.quorate.sql.session.prepared;
+
+import io.quorate.common.check.InvariantBroken;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Clock;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Binds, plans and authorizes the statements of a session that read or change rows.
+public final class StatementPlanner {
+    private static final Logger log = LoggerFactory.getLogger(StatementPlanner.class);
+
+    private final Binder binder;
+    private final Planner planner;
+    private final Clock clock;
+    private final SessionScope session;
+    private final SessionMemory memory;
+
+    public StatementPlanner(
+            Binder binder,
+            Planner planner,
+            Clock clock,
+            SessionScope session,
+            SessionMemory memory) {
+        this.binder = binder;
+        this.planner = planner;
+        this.clock = clock;
+        this.session = session;
+        this.memory = memory;
+    }
+
+    public StatementHandle prepare(
+            String text, Statement statement, List<@Nullable SqlType> declaredTypes) {
+        return prepare(
+                text,
+                statement,
+                declaredTypes,
+                schema -> planUnchecked(statement, schema, declaredTypes));
+    }
+
+    /// Prepares a statement that is all of its text, and offers its plan to the cache.
+    ///
+    /// @param declared the type OIDs of the parameters, 0 where the statement decides
+    public StatementHandle prepareAndCache(
+            String sql, Statement statement, int[] declared, CachedPlans cache) {
+        List<@Nullable SqlType> types = session.typesOf(declared);
+        return prepare(
+                sql,
+                statement,
+                types,
+                schema -> {
+                    OpenLiterals literals = OpenLiterals.none();
+                    CompiledPlan plan = plan(statement, schema, types, literals);
+                    cache.learn(
+                            sql,
+                            declared,
+                            plan,
+                            literals,
+                            open -> plan(statement, schema, types, open));
+                    return plan;
+                });
+    }
+
+    private StatementHandle prepare(
+            String text,
+            Statement statement,
+            List<@Nullable SqlType> declaredTypes,
+            Function<Schema, CompiledPlan> planning) {
+        session.transactions().requireUsable();
+        session.refreshSchema();
+        Schema schema = session.schema();
+        long beganNanos = clock.nanos();
+        CompiledPlan plan = planning.apply(schema);
+        return StatementHandle.ofRows(session, statement, text, declaredTypes, plan, schema)
+                .plannedIn(clock.nanos() - beganNanos);
+    }
+
+    /// The plan for one run, if the session's role may run it.
+    ///
+    /// @param values of the parameters, or of the literals that the plan leaves open
+    public CompiledPlan planOf(StatementHandle handle, @Nullable Object[] values, Schema schema) {
+        CompiledPlan generic = authorize(genericPlanOf(handle, schema));
+        return handle.choice()
+                .choose(
+                        session.settings().forStatements().planCacheMode(),
+                        generic,
+                        values,
+                        () ->
+                                planning(
+                                        handle.statement(),
+                                        () ->
+                                                new CompiledPlan(
+                                                        planner()
+                                                                .plan(
+                                                                        boundOf(handle, schema),
+                                                                        values))));
+    }
+
+    /// The plan for all values: the handle's own if the schema is still the one that it was made for.
+    public CompiledPlan genericPlanOf(StatementHandle handle, Schema schema) {
+        memory.use(handle);
+        CompiledPlan known = handle.planFor(schema, session.searchPath());
+        if (known != null) {
+            return known;
+        }
+        CompiledPlan plan = planUnchecked(handle.statement(), schema, declaredOf(handle));
+        List<OutputColumn> columns = plan.physical().columns();
+        if (!handle.hasColumns(columns)
+                && !handle.changeColumns(session, columns, session.login().client())) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cached plan must not change result type")
+                    .withRoutine("RevalidateCachedQuery");
+        }
+        handle.planned(plan, schema, session.searchPath());
+        return plan;
+    }
+
+    /// A plan to run now, if the session's role may.
+    public CompiledPlan plan(
+            Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
+        return authorize(planUnchecked(statement, schema, declaredTypes));
+    }
+
+    /// A plan that is authorized before each run, or that the system runs for itself.
+    public CompiledPlan planUnchecked(
+            Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
+        return plan(statement, schema, declaredTypes, OpenLiterals.none());
+    }
+
+    /// Throws unless the session's role may run the plan. At an old snapshot it needs the privileges then too.
+    public CompiledPlan authorize(CompiledPlan plan) {
+        Principal principal = session.principal();
+        plan.privileges().check(principal);
+        Schema seen = session.schema();
+        if (seen.version() < principal.schema().version() && !principal.isSuperuser()) {
+            Principal then = Principal.of(seen, principal.oid());
+            if (session.transactions().hasChosenSnapshot()) {
+                plan.privileges().check(then);
+            } else if (plan.privileges().wereGrantedAfterChange(then, principal.schema())) {
+                throw SchemaPin.schemaChanged();
+            }
+        }
+        return plan;
+    }
+
+    private BoundStatement boundOf(StatementHandle handle, Schema schema) {
+        BoundStatement bound = handle.boundFor(schema, session.searchPath());
+        if (bound == null) {
+            bound =
+                    bind(handle.statement(), schema, declaredOf(handle), OpenLiterals.none())
+                            .statement();
+            handle.bound(bound);
+        }
+        return bound;
+    }
+
+    private CompiledPlan plan(
+            Statement statement,
+            Schema schema,
+            List<@Nullable SqlType> declaredTypes,
+            OpenLiterals literals) {
+        Binder.Bound bound = bind(statement, schema, declaredTypes, literals);
+        return planning(
+                statement,
+                () -> new CompiledPlan(planner().plan(bound.statement()), bound.privileges()));
+    }
+
+    private Binder.Bound bind(
+            Statement statement,
+            Schema schema,
+            List<@Nullable SqlType> declaredTypes,
+            OpenLiterals literals) {
+        memory.statement().plan().release();
+        return session.transactions()
+                .resolve(
+                        schema,
+                        seen -> {
+                            BindContext context =
+                                    new BindContext(seen, session.searchPath(), session.format());
+                            return planning(
+                                    statement,
+                                    () ->
+                                            binder.bindWithPrivileges(
+                                                    statement, context, declaredTypes, literals));
+                        });
+    }
+
+    private Planner planner() {
+        return planner.with(session.stages());
+    }
+
+    /// Planning changes nothing, so a bug there fails only this statement.
+    private static <T> T planning(Statement statement, Supplier<T> work) {
+        try {
+            T made = work.get();
+            // After a cancel, constants may be left unfolded, and such a plan must not be cached.
+            Cancellation.check();
+            return made;
+        } catch (QuorateException error) {
+            throw error;
+        } catch (InvariantBroken | RuntimeException broken) {
+            InternalErrors.rethrowIfFatal(broken);
+            log.error("a statement cannot be planned: {}", statement, broken);
+            throw new QuorateException(
+                    ErrorCode.INTERNAL_ERROR, "the statement cannot be planned: " + broken, broken);
+        }
+    }
+
+    /// Types that were inferred once stay, so that bound values keep their meaning.
+    private static List<@Nullable SqlType> declaredOf(StatementHandle handle) {
+        return handle.parameters().isEmpty()
+                ? handle.declaredTypes()
+                : new ArrayList<>(handle.parameters());
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.SnapshotNames;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.system.PrivilegeFunctions;
+import io.quorate.sql.system.RelationSizes;
+import io.quorate.sql.system.StatementsView;
+import io.quorate.sql.type.datetime.Interval;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The functions that ask about the catalog, the cluster or the session's snapshot, found by their names.
+public final class CatalogCalls {
+    private final Services services;
+    private final SessionScope session;
+
+    public CatalogCalls(Services services, SessionScope session) {
+        this.services = services;
+        this.session = session;
+    }
+
+    @Nullable Object call(
+            String function, @Nullable Object[] arguments, Schema schema, Transaction transaction) {
+        return switch (function) {
+            case "quorate_txn_status" -> outcomeOf(String.valueOf(arguments[0]));
+            case "pg_export_snapshot" -> exportSnapshot(schema, transaction);
+            case "pg_stat_statements_reset" -> {
+                StatementsView.reset(services.monitor(), session.principal(), arguments);
+                yield "";
+            }
+            case "quorate_read_lag" ->
+                    new Interval(0, 0, session.transactions().readLagNanos() / 1_000);
+            default -> overCatalog(function, arguments, schema);
+        };
+    }
+
+    private @Nullable Object overCatalog(
+            String function, @Nullable Object[] arguments, Schema schema) {
+        List<String> searchPath = session.searchPath();
+        if (PrivilegeFunctions.answers(function)) {
+            return new PrivilegeFunctions(
+                            schema,
+                            services.catalogFunctions().names(schema, searchPath),
+                            session.principal())
+                    .call(function, arguments);
+        }
+        if (RelationSizes.answers(function)) {
+            return new RelationSizes(services.regions(), schema, session.principal())
+                    .call(function, arguments);
+        }
+        return services.catalogFunctions()
+                .call(function, arguments, schema, searchPath, session.format());
+    }
+
+    private String exportSnapshot(Schema schema, Transaction transaction) {
+        if (session.transactions().savepointCount() > 0) {
+            throw new QuorateException(
+                    ErrorCode.ACTIVE_SQL_TRANSACTION,
+                    "cannot export a snapshot from a subtransaction");
+        }
+        return SnapshotNames.identifier(schema.databaseOid(), transaction.readTimestamp());
+    }
+
+    /// What became of a transaction whose commit ended in 08007.
+    private String outcomeOf(String token) {
+        return switch (services.transactions().outcome(token, services.locks()::isRunning)) {
+            case COMMITTED -> "committed";
+            case ABORTED -> "aborted";
+            case IN_PROGRESS -> "in progress";
+        };
+    }
+}

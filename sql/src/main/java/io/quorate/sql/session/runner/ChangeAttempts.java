@@ -1,0 +1,141 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.RowSource;
+import io.quorate.sql.session.runner.Admission.Admitted;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/// The runs of a statement that writes or locks rows.
+///
+/// At READ COMMITTED it runs again in the same transaction when it meets a newer row. It keeps its locks, so each run gets
+/// further. A statement that stands alone is optimistic at first, commits by itself, and after any other conflict begins a
+/// new transaction.
+final class ChangeAttempts implements Attempts<StatementResult>, Admission.TransactionSource {
+    /// In how many transactions a statement runs before its conflict is the client's.
+    private static final int TRANSACTIONS_MAX = 64;
+
+    /// How often a change of one row is tried without locks. A change of several has one try.
+    private static final int OPTIMISTIC_TRIES = 2;
+
+    private final StatementRunner runner;
+    private final TransactionState transactions;
+    private final RowStatement statement;
+    private final boolean standsAlone;
+    private int failedTransactions;
+
+    /// Runs in the current transaction that met a newer row.
+    private int restarts;
+
+    private boolean isCommitting;
+    private long affectedRows;
+
+    ChangeAttempts(
+            StatementRunner runner,
+            TransactionState transactions,
+            RowStatement statement,
+            boolean standsAlone) {
+        this.runner = runner;
+        this.transactions = transactions;
+        this.statement = statement;
+        this.standsAlone = standsAlone;
+    }
+
+    @Override
+    public StatementResult run() {
+        isCommitting = false;
+        Admitted admitted = runner.admit(statement, this, failedTransactions + restarts == 0);
+        StatementContext context = runner.contextOf(admitted, null);
+        try {
+            HeldRows rows =
+                    execute(admitted.plan(), runner.executionOf(statement, context, standsAlone));
+            runner.countChanged(admitted.plan(), affectedRows);
+            RowSource returned = rows.read();
+            if (standsAlone) {
+                isCommitting = true;
+                transactions.commitAlone();
+            }
+            return new StatementResult.Change(context, returned, affectedRows, standsAlone);
+        } catch (RuntimeException | Error failure) {
+            context.close();
+            throw failure;
+        }
+    }
+
+    private HeldRows execute(CompiledPlan plan, ExecutionContext context) {
+        HeldRows rows = context.workspace().holdRows();
+        context.transaction()
+                .runRestartable(
+                        restarts,
+                        () -> {
+                            try (Execution execution = plan.start(context)) {
+                                for (@Nullable Object[] row = execution.next();
+                                        row != null;
+                                        row = execution.next()) {
+                                    rows.add(row);
+                                }
+                                affectedRows = execution.affectedRows();
+                            }
+                            context.transaction().endStatement();
+                        });
+        return rows;
+    }
+
+    @Override
+    public boolean retryAfter(QuorateException error) {
+        Transaction transaction = transactions.current();
+        boolean isOptimistic = transaction != null && transaction.isOptimistic();
+        if (error.code() == ErrorCode.NEWER_ROW
+                && !(standsAlone && (isOptimistic || isCommitting))) {
+            restarts++;
+            return true;
+        }
+        if (!standsAlone) {
+            return false;
+        }
+        transactions.abandonAlone();
+        if ((error.code() != ErrorCode.NEWER_ROW && error.code() != ErrorCode.SERIALIZATION_FAILURE)
+                || ++failedTransactions >= TRANSACTIONS_MAX) {
+            return false;
+        }
+        CompiledPlan plan = statement.lastPlan();
+        if (plan != null && isOptimistic && affectedRows == 1) {
+            plan.contention().noteConflict();
+        }
+        restarts = 0;
+        transactions.locks().rollbackTo(0);
+        return true;
+    }
+
+    @Override
+    public Transaction open(Schema schema, CompiledPlan plan) {
+        if (!standsAlone || restarts > 0) {
+            return transactions.forStatement(schema);
+        }
+        boolean isOptimistic =
+                failedTransactions < (affectedRows > 1 ? 1 : OPTIMISTIC_TRIES)
+                        && !plan.physical().access().locksRows()
+                        && !plan.contention().claimLockingRun();
+        Transaction transaction =
+                transactions.beginAlone(
+                        isOptimistic ? LockMode.OPTIMISTIC : transactions.lockMode());
+        // Every commit needs this timestamp. Drawn now, it also confirms the schema lease.
+        transaction.readTimestamp();
+        return transaction;
+    }
+
+    @Override
+    public void refused() {
+        if (standsAlone && restarts == 0) {
+            transactions.abandonAlone();
+        }
+    }
+}

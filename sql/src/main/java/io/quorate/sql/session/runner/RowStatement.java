@@ -1,0 +1,56 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.plan.explain.Meter;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that reads or changes rows, with its values. It is planned again whenever the schema changes under it.
+public final class RowStatement {
+    private static final @Nullable Object[] NO_PARAMETERS = {};
+
+    private final Function<Schema, CompiledPlan> planning;
+    private final @Nullable Object[] parameters;
+    private final @Nullable Meter meter;
+    private @Nullable CompiledPlan plan;
+    private @Nullable Schema plannedFor;
+
+    /// @param planning gives a plan that the session's role may run
+    /// @param meter measures its operators; null for none
+    public RowStatement(
+            Function<Schema, CompiledPlan> planning,
+            @Nullable Object[] parameters,
+            @Nullable Meter meter) {
+        this.planning = planning;
+        this.parameters = parameters;
+        this.meter = meter;
+    }
+
+    public static RowStatement of(Function<Schema, CompiledPlan> planning) {
+        return new RowStatement(planning, NO_PARAMETERS, null);
+    }
+
+    public CompiledPlan planFor(Schema schema) {
+        CompiledPlan chosen = plan;
+        if (chosen == null || plannedFor != schema) {
+            chosen = planning.apply(schema);
+            plan = chosen;
+            plannedFor = schema;
+        }
+        return chosen;
+    }
+
+    /// Null before it is planned.
+    public @Nullable CompiledPlan lastPlan() {
+        return plan;
+    }
+
+    @Nullable Object[] parameters() {
+        return parameters;
+    }
+
+    @Nullable Meter meter() {
+        return meter;
+    }
+}

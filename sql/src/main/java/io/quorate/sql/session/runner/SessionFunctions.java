@@ -1,0 +1,20 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.env.Env;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.session.state.SessionScope;
+import java.util.function.Function;
+
+/// What SQL functions and system views reach of their session, whichever statement calls them.
+///
+/// @param systemViews gives what those see, for a statement's schema
+public record SessionFunctions(
+        Env env,
+        SessionScope session,
+        SessionSequences sequences,
+        SessionSignals signals,
+        CatalogCalls catalog,
+        ClusterLocks locks,
+        Function<Schema, SystemContext> systemViews) {}

@@ -1,0 +1,121 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.sequence.SequenceCache;
+import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.txn.api.Transaction;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The sequence functions of a session, with the values that it drew last.
+public final class SessionSequences {
+    private final Sequences sequences;
+    private final SessionScope session;
+    private final SequenceCache cache;
+    private final Map<Long, Long> currentValues = new TreeMap<>();
+
+    /// The sequence of `lastval`; 0 for none.
+    private long lastOid;
+
+    public SessionSequences(Sequences sequences, SessionScope session) {
+        this.sequences = sequences;
+        this.session = session;
+        cache = new SequenceCache(sequences);
+    }
+
+    /// Forgets the values of `currval` and `lastval`.
+    public void discard() {
+        currentValues.clear();
+        cache.clear();
+        lastOid = 0;
+    }
+
+    long next(Schema schema, long oid, Transaction transaction) {
+        requireEither(Right.USAGE, Right.UPDATE, find(schema, oid));
+        return nextIdentity(schema, oid, transaction);
+    }
+
+    /// Needs no privilege.
+    long nextIdentity(Schema schema, long oid, Transaction transaction) {
+        SequenceDescriptor sequence = find(schema, oid);
+        requireWritable("nextval()", sequence);
+        long value = cache.next(sequence);
+        transaction.dependOn(sequences.loggedAt());
+        currentValues.put(oid, value);
+        lastOid = oid;
+        return value;
+    }
+
+    long current(Schema schema, long oid) {
+        SequenceDescriptor sequence = find(schema, oid);
+        requireEither(Right.USAGE, Right.SELECT, sequence);
+        Long value = currentValues.get(oid);
+        if (value == null) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "currval of sequence \""
+                            + sequence.name()
+                            + "\" is not yet defined in this session");
+        }
+        return value;
+    }
+
+    void set(Schema schema, long oid, long value, boolean called) {
+        SequenceDescriptor sequence = find(schema, oid);
+        session.principal().require(Right.UPDATE, Securable.of(sequence));
+        requireWritable("setval()", sequence);
+        cache.set(sequence, value, called);
+        if (called) {
+            currentValues.put(oid, value);
+        }
+    }
+
+    long last(Schema schema) {
+        if (lastOid == 0) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "lastval is not yet defined in this session");
+        }
+        return current(schema, lastOid);
+    }
+
+    /// `pg_sequence_last_value`.
+    @Nullable Long lastOfAnySession(Schema schema, long oid) {
+        SequenceDescriptor sequence = find(schema, oid);
+        requireEither(Right.USAGE, Right.SELECT, sequence);
+        SequencePosition at = sequences.position(sequence);
+        return at.called() ? (Long) at.value() : null;
+    }
+
+    private void requireEither(Right one, Right other, SequenceDescriptor sequence) {
+        Securable object = Securable.of(sequence);
+        if (!session.principal().has(one, object)) {
+            session.principal().require(other, object);
+        }
+    }
+
+    private void requireWritable(String function, SequenceDescriptor sequence) {
+        if (session.transactions().isReadOnly() && !Schema.isTemporary(sequence.schema())) {
+            throw new QuorateException(
+                    ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                    "cannot execute " + function + " in a read-only transaction");
+        }
+    }
+
+    private static SequenceDescriptor find(Schema schema, long oid) {
+        SequenceDescriptor sequence = schema.sequence(oid);
+        if (sequence == null) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "the object " + oid + " is not a sequence");
+        }
+        return sequence;
+    }
+}

@@ -1,0 +1,196 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.RandomSource;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.function.CallContext;
+import io.quorate.sql.function.CatalogLookup;
+import io.quorate.sql.function.LockCalls;
+import io.quorate.sql.session.locking.AdvisoryLocks;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What the functions of one statement see of their session.
+///
+/// @param schema that the statement is bound against
+record StatementCalls(SessionFunctions functions, Schema schema, Transaction transaction)
+        implements CallContext, CatalogLookup {
+    /// Some thirty years.
+    private static final long SLEEP_MICROS_MAX = 1_000_000_000_000_000L;
+
+    private SessionScope session() {
+        return functions.session();
+    }
+
+    private TransactionState transactions() {
+        return session().transactions();
+    }
+
+    @Override
+    public long transactionMicros() {
+        return transactions().clock().transactionMicros();
+    }
+
+    @Override
+    public long statementMicros() {
+        return transactions().clock().statementMicros();
+    }
+
+    @Override
+    public long clockMicros() {
+        return transactions().clock().nowMicros();
+    }
+
+    @Override
+    public @Nullable Long transactionId(boolean onlyWriting) {
+        return onlyWriting && !transaction.hasWrites() ? null : (Long) transaction.start().value();
+    }
+
+    @Override
+    public void sleep(long micros) {
+        Cancellation.sleep(functions.env(), Math.clamp(micros, 0, SLEEP_MICROS_MAX) * 1000);
+        Cancellation.check();
+    }
+
+    @Override
+    public SessionFormat format() {
+        return session().format();
+    }
+
+    @Override
+    public RandomSource random() {
+        return functions.env().random();
+    }
+
+    @Override
+    public @Nullable String setting(String name) {
+        return session().settings().get(name);
+    }
+
+    @Override
+    public void changeSetting(String name, @Nullable String value, boolean local) {
+        session().settings().set(name, value, local, Settings.Phase.AFTER_FIRST_QUERY);
+    }
+
+    @Override
+    public String currentDatabase() {
+        return schema.database().name();
+    }
+
+    @Override
+    public String currentUser() {
+        return session().roles().currentUserName();
+    }
+
+    @Override
+    public String sessionUser() {
+        return session().roles().sessionUserName();
+    }
+
+    @Override
+    public List<String> searchPath(boolean implicit) {
+        List<String> path = new ArrayList<>(session().searchPath());
+        if (!implicit) {
+            path.removeIf(Schema::isTemporary);
+        } else if (!path.contains(Schema.PG_CATALOG)) {
+            boolean hasTemporary = !path.isEmpty() && Schema.isTemporary(path.getFirst());
+            path.add(hasTemporary ? 1 : 0, Schema.PG_CATALOG);
+        }
+        return path;
+    }
+
+    @Override
+    public @Nullable String currentSchema() {
+        List<String> path = searchPath(false);
+        return path.isEmpty() ? null : path.getFirst();
+    }
+
+    @Override
+    public int backendPid() {
+        return session().login().processId();
+    }
+
+    @Override
+    public void sendNotification(String channel, String payload) {
+        transactions().channels().send(channel, payload);
+    }
+
+    @Override
+    public List<String> listeningChannels() {
+        return transactions().channels().listening();
+    }
+
+    @Override
+    public boolean cancelSession(int processId) {
+        return functions.signals().cancel(processId);
+    }
+
+    @Override
+    public boolean endSession(int processId, long timeoutMillis) {
+        return functions.signals().terminate(processId, timeoutMillis);
+    }
+
+    @Override
+    public LockCalls locks() {
+        return new AdvisoryLocks(
+                functions.locks(),
+                transactions().locks(),
+                schema.databaseOid(),
+                message -> session().warn("01000", message));
+    }
+
+    @Override
+    public CatalogLookup catalog() {
+        return this;
+    }
+
+    @Override
+    public @Nullable SqlType typeByOid(int oid) {
+        TypeDescriptor made = schema.type(oid);
+        // A domain is shown under its own name.
+        return made == null
+                ? schema.typeByOid(oid)
+                : SqlType.enumOf(oid, made.name(), (int) made.arrayOid());
+    }
+
+    @Override
+    public long nextSequenceValue(long sequenceOid) {
+        return functions.sequences().next(schema, sequenceOid, transaction);
+    }
+
+    @Override
+    public long nextIdentityValue(long sequenceOid) {
+        return functions.sequences().nextIdentity(schema, sequenceOid, transaction);
+    }
+
+    @Override
+    public long currentSequenceValue(long sequenceOid) {
+        return functions.sequences().current(schema, sequenceOid);
+    }
+
+    @Override
+    public void setSequenceValue(long sequenceOid, long value, boolean called) {
+        functions.sequences().set(schema, sequenceOid, value, called);
+    }
+
+    @Override
+    public long lastSequenceValue() {
+        return functions.sequences().last(schema);
+    }
+
+    @Override
+    public @Nullable Object describe(String function, @Nullable Object[] arguments) {
+        if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
+            return functions.sequences().lastOfAnySession(schema, oid);
+        }
+        return functions.catalog().call(function, arguments, schema, transaction);
+    }
+}

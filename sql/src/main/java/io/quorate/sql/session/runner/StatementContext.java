@@ -1,0 +1,89 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.session.service.Workspaces;
+import io.quorate.txn.api.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a statement: the schema that it is bound against, the transaction that it reads and writes through, and
+/// where it holds rows. A statement inside another has a context of its own, and shares its parent's workspace.
+public final class StatementContext implements AutoCloseable {
+    private final SessionFunctions functions;
+    private final @Nullable StatementContext parent;
+    private final Schema schema;
+
+    /// Null for a utility statement, which reads and writes only through its children.
+    private final @Nullable Transaction transaction;
+
+    private final Workspaces workspaces;
+    private @Nullable Workspace ownWorkspace;
+
+    StatementContext(
+            SessionFunctions functions,
+            Workspaces workspaces,
+            @Nullable StatementContext parent,
+            Schema schema,
+            @Nullable Transaction transaction) {
+        this.functions = functions;
+        this.workspaces = workspaces;
+        this.parent = parent;
+        this.schema = schema;
+        this.transaction = transaction;
+    }
+
+    public Schema schema() {
+        return schema;
+    }
+
+    public Transaction transaction() {
+        return Check.present(transaction, "the statement reads or writes");
+    }
+
+    /// That of a statement on rows lasts until [#close], and that of a utility statement until the next Sync.
+    public Workspace workspace() {
+        if (parent != null) {
+            return parent.workspace();
+        }
+        if (transaction == null) {
+            return workspaces.shared();
+        }
+        Workspace own = ownWorkspace == null ? workspaces.open() : ownWorkspace;
+        ownWorkspace = own;
+        return own;
+    }
+
+    /// For a plan that runs on this node alone, in the session's transaction.
+    public ExecutionContext execution(@Nullable Object[] parameters) {
+        return execution(parameters, functions.session().transactions().deferred(), null, null);
+    }
+
+    /// @param deferred null if the statement checks all constraints itself
+    ExecutionContext execution(
+            @Nullable Object[] parameters,
+            @Nullable DeferredChecks deferred,
+            @Nullable Meter meter,
+            @Nullable Stages stages) {
+        return new ExecutionContext(
+                transaction(),
+                parameters,
+                new StatementCalls(functions, schema, transaction()),
+                functions.systemViews().apply(schema),
+                functions.session().transactions()::nextHiddenRow,
+                workspace(),
+                deferred,
+                meter,
+                stages);
+    }
+
+    @Override
+    public void close() {
+        workspaces.close(ownWorkspace);
+        ownWorkspace = null;
+    }
+}

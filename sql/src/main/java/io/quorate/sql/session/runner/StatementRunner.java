@@ -1,0 +1,334 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.ErrorDetails;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.DeferredChecker;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.constraint.DeferredChecks;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.runtime.Stages;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.runner.Admission.Admitted;
+import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.session.transaction.UndoLog;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements of a session: it plans, locks tables, takes a snapshot, executes, and after a conflict undoes and
+/// retries. COPY and DDL run their inner statements through it too, as children of their own [StatementContext].
+public final class StatementRunner {
+    private static final @Nullable Object[] NO_PARAMETERS = {};
+
+    /// How often deferred checks run before their conflict is the client's.
+    private static final int CHECK_TRIES = 100;
+
+    private final SessionFunctions functions;
+    private final TransactionState transactions;
+    private final Workspaces workspaces;
+    private final StatisticsKeeper statistics;
+    private final Stages stages;
+    private final Admission admission;
+    private final Admission.TransactionSource inSession;
+
+    /// The tables that the last statement writes. Its errors may come as late as the commit.
+    private List<TableDescriptor> changedTables = List.of();
+
+    public StatementRunner(
+            SessionFunctions functions,
+            Workspaces workspaces,
+            StatisticsKeeper statistics,
+            Stages stages) {
+        this.functions = functions;
+        this.workspaces = workspaces;
+        this.statistics = statistics;
+        this.stages = stages;
+        transactions = functions.session().transactions();
+        admission = new Admission(transactions);
+        inSession = admission.inSession();
+    }
+
+    // Statements of the client.
+
+    /// Begins a query, or carries a change out.
+    ///
+    /// @param inParts whether other statements may run before the last row is fetched
+    public StatementResult run(RowStatement statement, boolean inParts) {
+        Cancellation.check();
+        transactions.requireUsable();
+        transactions.locks().beginStatement();
+        boolean standsAlone = transactions.takeStandsAlone();
+        transactions.refreshSchema();
+        Schema schema = transactions.schema();
+        CompiledPlan plan = statement.planFor(schema);
+        PhysicalPlan physical = plan.physical();
+        transactions.requireWritable(physical, physical.kind().name());
+        transactions.clock().beginStatement();
+        if (!physical.writes() && (standsAlone || transactions.isReadOnly())) {
+            transactions.beginStaleIfAllowed(schema);
+        }
+        StatementResult query = null;
+        if (!inParts && plan.isPointQuery() && !physical.writes() && statement.meter() == null) {
+            query = openPointQuery(statement);
+        }
+        if (query == null
+                && (!physical.writes()
+                        || (inParts && transactions.isInBlock() && plan.canStream()))) {
+            query = openQuery(statement, inParts);
+        }
+        if (query != null) {
+            return query;
+        }
+        boolean commitsItself =
+                standsAlone
+                        && transactions.isFresh()
+                        && physical.changedTables().stream()
+                                .noneMatch(transactions.temporary()::has);
+        return retrying(
+                UndoLog.Scope.ROW_RETRY,
+                new ChangeAttempts(this, transactions, statement, commitsItself));
+    }
+
+    /// Null if it locks rows and cannot do so as they are fetched.
+    private @Nullable StatementResult openQuery(RowStatement statement, boolean inParts) {
+        Admitted admitted = admit(statement, inSession, true);
+        CompiledPlan plan = admitted.plan();
+        Transaction.View view = inParts && plan.canStream() ? admitted.transaction().view() : null;
+        if (view == null && plan.physical().writes()) {
+            return null;
+        }
+        StatementResult.Query query = start(statement, admitted, view);
+        if (view != null) {
+            query.execution().lockThrough(view);
+        }
+        return query;
+    }
+
+    /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a
+    /// snapshot after all; nothing but its key is evaluated by then.
+    private @Nullable StatementResult openPointQuery(RowStatement statement) {
+        if (!transactions.mayReadNewest()) {
+            return null;
+        }
+        Schema schema = admission.lockTables(statement);
+        CompiledPlan plan = statement.planFor(schema);
+        Catalog admitted = transactions.guard().admitWithoutSnapshot(schema);
+        if (admitted == null || !plan.isPointQuery()) {
+            return null;
+        }
+        Transaction transaction = transactions.forStatement(schema);
+        changedTables = List.of();
+        StatementResult.Query query =
+                start(statement, new Admitted(schema, plan, transaction), null);
+        boolean isRead = false;
+        try {
+            ByteSlice key = query.execution().onlyKey();
+            isRead =
+                    key != null
+                            && transaction.prefetchNewest(key)
+                            && transactions.guard().isStillCurrent(admitted);
+            return isRead ? query : null;
+        } finally {
+            if (!isRead) {
+                query.close();
+            }
+        }
+    }
+
+    private StatementResult.Query start(
+            RowStatement statement, Admitted admitted, Transaction.@Nullable View view) {
+        StatementContext context = contextOf(admitted, null);
+        try {
+            return new StatementResult.Query(
+                    context, admitted.plan().start(executionOf(statement, context, false)), view);
+        } catch (RuntimeException | Error failure) {
+            context.close();
+            throw failure;
+        }
+    }
+
+    /// Begins a statement that has no plan of its own.
+    public StatementContext beginUtility() {
+        transactions.locks().beginStatement();
+        return new StatementContext(functions, workspaces, null, transactions.schema(), null);
+    }
+
+    /// Runs a DDL statement in the session's transaction, again if a concurrent change has outdated what it looked up.
+    public <T> T changeSchema(Supplier<T> statement) {
+        SchemaTransaction changes = transactions.changes();
+        transactions.clock().beginStatement();
+        T result =
+                retrying(
+                        UndoLog.Scope.SCHEMA_RETRY,
+                        new Attempts<>() {
+                            @Override
+                            public T run() {
+                                return changes.runStatement(statement);
+                            }
+
+                            @Override
+                            public boolean retryAfter(QuorateException error) {
+                                return changes.mustRestart();
+                            }
+                        });
+        transactions.deferred().removeDropped(changes::known);
+        return result;
+    }
+
+    /// Commits the session's transaction. False if it had failed, and so was rolled back.
+    public boolean commit() {
+        return transactions.commit(() -> checkDeferred(DeferredChecker::checkAll));
+    }
+
+    /// Runs deferred checks, on newer snapshots while they meet newer rows.
+    public void checkDeferred(BiConsumer<DeferredChecks, ExecutionContext> check) {
+        if (transactions.deferred().isEmpty()) {
+            return;
+        }
+        StatementContext parent = beginUtility();
+        retrying(
+                UndoLog.Scope.ROW_RETRY,
+                new Attempts<Boolean>() {
+                    private int tries;
+
+                    @Override
+                    public Boolean run() {
+                        check.accept(
+                                transactions.deferred(),
+                                child(parent, transactions.schema()).execution(NO_PARAMETERS));
+                        return true;
+                    }
+
+                    @Override
+                    public boolean retryAfter(QuorateException error) {
+                        return error.code() == ErrorCode.NEWER_ROW && ++tries < CHECK_TRIES;
+                    }
+                });
+    }
+
+    /// The error without the values that the session's role may not read.
+    public QuorateException visible(QuorateException error) {
+        return ErrorDetails.visibleTo(
+                functions.session().principal(), error, transactions.schema(), changedTables);
+    }
+
+    // Statements inside others.
+
+    /// Admits a statement that its parent executes itself, as COPY does row by row.
+    ///
+    /// @param loadsAlone whether it is an INSERT that is the whole transaction
+    public StatementContext admitChild(
+            StatementContext parent, RowStatement statement, boolean loadsAlone) {
+        transactions.clock().beginStatement();
+        Admission.TransactionSource ownTransaction =
+                new Admission.TransactionSource() {
+                    @Override
+                    public Transaction open(Schema schema, CompiledPlan plan) {
+                        return transactions.beginLoad(
+                                schema, plan.physical().changedTables().getFirst());
+                    }
+
+                    @Override
+                    public void refused() {
+                        transactions.rollback();
+                    }
+                };
+        return contextOf(admit(statement, loadsAlone ? ownTransaction : inSession, true), parent);
+    }
+
+    /// Admits work that reads tables without a plan. It takes no table locks.
+    public StatementContext admitReader(
+            StatementContext parent, Function<Schema, List<TableDescriptor>> tables) {
+        transactions.clock().beginStatement();
+        while (true) {
+            Schema schema = transactions.schema();
+            List<TableDescriptor> read = tables.apply(schema);
+            StatementContext context = child(parent, schema);
+            if (transactions.guard().admit(schema, read, List.of(), context.transaction())) {
+                return context;
+            }
+            Cancellation.check();
+        }
+    }
+
+    /// Starts a plan inside a DDL statement, on a snapshot at which it is valid. If it is not, the parent restarts.
+    public Execution startInSchemaChange(
+            StatementContext parent, Schema schema, CompiledPlan plan) {
+        PhysicalPlan physical = plan.physical();
+        SchemaTransaction changes = transactions.changes();
+        changes.blockWrites(physical.changedTables());
+        if (!physical.writes()) {
+            // A table that changed during a wait fails the admission below.
+            transactions.lockTables(physical);
+        }
+        StatementContext context = child(parent, schema);
+        changes.admitReads(physical.access().scanned());
+        transactions.guard().noteReads(schema, physical.access().scanned());
+        return plan.start(context.execution(NO_PARAMETERS));
+    }
+
+    /// A context for expressions that read no table. At READ COMMITTED the transaction moves on to a new snapshot.
+    public StatementContext child(StatementContext parent, Schema schema) {
+        return new StatementContext(
+                functions, workspaces, parent, schema, transactions.forStatement(schema));
+    }
+
+    // The steps.
+
+    /// The one retry loop.
+    private <T> T retrying(UndoLog.Scope scope, Attempts<T> attempts) {
+        UndoLog.Mark mark = transactions.undo().mark(scope);
+        while (true) {
+            try {
+                return attempts.run();
+            } catch (QuorateException error) {
+                if (!attempts.retryAfter(error)) {
+                    throw error;
+                }
+            }
+            mark.restore();
+            Cancellation.check();
+        }
+    }
+
+    Admitted admit(RowStatement statement, Admission.TransactionSource source, boolean isFirstRun) {
+        Admitted admitted = admission.admit(statement, source, isFirstRun);
+        changedTables = admitted.plan().physical().changedTables();
+        return admitted;
+    }
+
+    StatementContext contextOf(Admitted admitted, @Nullable StatementContext parent) {
+        return new StatementContext(
+                functions, workspaces, parent, admitted.schema(), admitted.transaction());
+    }
+
+    /// @param commitsItself whether no later statement could make up for a deferred constraint
+    ExecutionContext executionOf(
+            RowStatement statement, StatementContext context, boolean commitsItself) {
+        return context.execution(
+                statement.parameters(),
+                commitsItself ? null : transactions.deferred(),
+                statement.meter(),
+                stages);
+    }
+
+    void countChanged(CompiledPlan plan, long rows) {
+        List<TableDescriptor> tables = plan.physical().changedTables();
+        if (!tables.isEmpty()) {
+            statistics.changed(tables.getFirst(), rows);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.quorate.sql.session.state;
+
+import io.quorate.common.env.Clock;
+import io.quorate.sql.activity.IndexProgress;
+import io.quorate.sql.activity.SessionActivity;
+import io.quorate.sql.activity.SessionActivity.State;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.parse.PasswordText;
+import io.quorate.sql.session.service.Cancels;
+import io.quorate.sql.session.setting.Settings;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// What a session does and since when. Its own thread records it, others read it, and `statement_timeout` counts from it.
+public final class Activity {
+    /// As PostgreSQL's `track_activity_query_size`.
+    private static final int QUERY_CHARACTERS = 1024;
+
+    private static final long NANOS_PER_MICRO = 1000;
+
+    private final Clock clock;
+    private final Client client;
+    private final Settings settings;
+    private final Cancels cancels;
+    private final long startNanos;
+    private volatile Moment moment;
+    private volatile @Nullable IndexProgress progress;
+
+    /// Of the clock's nanoseconds; what is null has not been.
+    private record Moment(
+            State state,
+            long sinceNanos,
+            @Nullable Long transactionNanos,
+            @Nullable Long queryNanos,
+            String query,
+            String application) {}
+
+    public Activity(Clock clock, Client client, Settings settings, Cancels cancels) {
+        this.settings = settings;
+        this.cancels = cancels;
+        this.clock = clock;
+        this.client = client;
+        startNanos = clock.nanos();
+        moment = new Moment(State.IDLE, startNanos, null, null, "", application());
+    }
+
+    /// A statement begins to run, or goes on.
+    public void runs(String text) {
+        startTimeout();
+        receives(text);
+    }
+
+    public void startTimeout() {
+        cancels.limit(settings.forStatements().timeoutMillis() * 1_000_000);
+    }
+
+    /// The client has sent a statement. Does nothing if it is the active one already.
+    public void receives(String text) {
+        String query =
+                text.length() > QUERY_CHARACTERS ? text.substring(0, QUERY_CHARACTERS) : text;
+        Moment last = moment;
+        if (last.state() == State.ACTIVE && last.query().equals(query)) {
+            return;
+        }
+        long nowNanos = clock.nanos();
+        Long transaction = last.transactionNanos();
+        moment =
+                new Moment(
+                        State.ACTIVE,
+                        nowNanos,
+                        transaction == null ? (Long) nowNanos : transaction,
+                        nowNanos,
+                        query,
+                        application());
+    }
+
+    /// The client has its answer.
+    public void rests(TransactionStatus status) {
+        Moment last = moment;
+        State state =
+                switch (status) {
+                    case IDLE -> State.IDLE;
+                    case IN_TRANSACTION -> State.IN_TRANSACTION;
+                    case FAILED -> State.FAILED;
+                };
+        if (state == last.state()) {
+            return;
+        }
+        moment =
+                new Moment(
+                        state,
+                        clock.nanos(),
+                        status == TransactionStatus.IDLE ? null : last.transactionNanos(),
+                        last.queryNanos(),
+                        last.query(),
+                        application());
+    }
+
+    public void show(@Nullable IndexProgress newProgress) {
+        progress = newProgress;
+    }
+
+    private String application() {
+        return settings.forStatements().applicationName();
+    }
+
+    /// For any thread.
+    public SessionActivity describe(int processId, long database, String user, long nowMicros) {
+        Moment now = moment;
+        long nowNanos = clock.nanos();
+        InetSocketAddress address = client.address();
+
+        return new SessionActivity(
+                processId,
+                database,
+                user,
+                now.application(),
+                address == null ? null : address.getAddress().getHostAddress(),
+                address == null ? 0 : address.getPort(),
+                micros(startNanos, nowNanos, nowMicros),
+                micros(now.transactionNanos(), nowNanos, nowMicros),
+                micros(now.queryNanos(), nowNanos, nowMicros),
+                micros(now.sinceNanos(), nowNanos, nowMicros),
+                now.state(),
+                PasswordText.redacted(now.query()),
+                progress);
+    }
+
+    private static long micros(@Nullable Long nanos, long nowNanos, long nowMicros) {
+        return nanos == null ? 0 : nowMicros - (nowNanos - nanos) / NANOS_PER_MICRO;
+    }
+}

@@ -1,0 +1,158 @@
+package io.quorate.sql.session.state;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.StatementPrivileges;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.option.StageChoice;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.setting.DerivedSettings;
+import io.quorate.sql.session.setting.SessionRoles;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// What names and values mean in a session now: its schema, search path, format and role. It also takes notices.
+public final class SessionScope {
+    private final SessionLogin login;
+    private final Settings settings;
+    private final TransactionState transactions;
+    private final SessionRoles roles;
+    private final DerivedSettings derived;
+
+    /// @param names gives those behind the `reg…` types, for a schema and a search path
+    public SessionScope(
+            SessionLogin login,
+            Settings settings,
+            TransactionState transactions,
+            BiFunction<Schema, List<String>, ObjectNames> names) {
+        this.login = login;
+        this.settings = settings;
+        this.transactions = transactions;
+        roles = new SessionRoles(settings, transactions::newestSchema, login.role());
+        derived = new DerivedSettings(settings, names, roles);
+    }
+
+    public SessionLogin login() {
+        return login;
+    }
+
+    public Settings settings() {
+        return settings;
+    }
+
+    public TransactionState transactions() {
+        return transactions;
+    }
+
+    public SessionRoles roles() {
+        return roles;
+    }
+
+    public Principal principal() {
+        return roles.principal();
+    }
+
+    public Schema schema() {
+        return transactions.schema();
+    }
+
+    /// The schemas of `search_path` that exist.
+    public List<String> searchPath() {
+        return derived.searchPath(schema());
+    }
+
+    /// How values are read and shown.
+    public SessionFormat format() {
+        return derived.format(schema(), transactions.clock().transactionMicros());
+    }
+
+    /// Whether queries may run on several nodes.
+    public StageChoice stages() {
+        return derived.stages();
+    }
+
+    /// Catches up with schema changes that this node may have missed.
+    public void refreshSchema() {
+        transactions.refreshSchema();
+        login.confirm();
+    }
+
+    /// Throws unless the session's role may run a statement that has no plan.
+    public void authorize(Statement statement, Schema schema, List<String> searchPath) {
+        new StatementPrivileges(schema, searchPath, principal()).check(statement);
+    }
+
+    /// Throws UNDEFINED_TABLE.
+    public Relation requireRelation(QualifiedName name, Schema schema) {
+        Relation found = schema.find(namespaceOf(name), name.last(), searchPath());
+        if (found == null) {
+            throw undefined(name);
+        }
+        return found;
+    }
+
+    /// The table that has an index of this name. Throws UNDEFINED_TABLE.
+    public TableDescriptor requireTableOfIndex(QualifiedName name, Schema schema) {
+        TableDescriptor table =
+                schema.findTableOfIndex(namespaceOf(name), name.last(), searchPath());
+        if (table == null) {
+            throw undefined(name);
+        }
+        return table;
+    }
+
+    /// The types of parameters, with null where the statement decides.
+    public List<@Nullable SqlType> typesOf(int[] oids) {
+        if (oids.length == 0) {
+            return List.of();
+        }
+        List<@Nullable SqlType> types = new ArrayList<>();
+        for (int oid : oids) {
+            SqlType type = oid == 0 ? null : schema().typeByOid(oid);
+            if (oid != 0 && type == null) {
+                throw new QuorateException(
+                        ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
+            }
+            types.add(type == null || type.oid() == SqlType.UNKNOWN.oid() ? null : type);
+        }
+        return types;
+    }
+
+    public void notice(Notice notice) {
+        settings.send(notice);
+    }
+
+    public void warn(String sqlState, String message) {
+        notice(new Notice("WARNING", sqlState, message, null, null));
+    }
+
+    /// Warns of a command whose effect ends with its own transaction.
+    public void warnOutsideBlock(String command) {
+        if (!transactions.isInBlock()) {
+            warn("25P01", command + " can only be used in transaction blocks");
+        }
+    }
+
+    private static @Nullable String namespaceOf(QualifiedName name) {
+        return name.qualifier().isEmpty() ? null : name.qualifier().getLast();
+    }
+
+    private static QuorateException undefined(QualifiedName name) {
+        return new QuorateException(
+                        ErrorCode.UNDEFINED_TABLE,
+                        "relation \"" + String.join(".", name.parts()) + "\" does not exist")
+                .withPosition(name.position());
+    }
+}

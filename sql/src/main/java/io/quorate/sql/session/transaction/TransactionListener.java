@@ -1,0 +1,15 @@
+package io.quorate.sql.session.transaction;
+
+/// For what lives as long as a transaction or a savepoint, as cursors do.
+public interface TransactionListener {
+    /// The transaction can still read.
+    void beforeCommit();
+
+    void endTransaction(boolean committed);
+
+    /// RELEASE has left this many savepoints.
+    void release(int savepointsLeft);
+
+    /// ROLLBACK TO the savepoint that has this many before it.
+    void rollbackTo(int savepointsBefore);
+}

@@ -1,0 +1,93 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Deferral;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.exec.DeferredChecker;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TransactionStatement.SetConstraints;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// SET CONSTRAINTS.
+final class ConstraintModes {
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final StatementRunner runner;
+
+    ConstraintModes(SessionScope session, StatementRunner runner) {
+        this.session = session;
+        this.runner = runner;
+        transactions = session.transactions();
+    }
+
+    void set(SetConstraints set) {
+        if (set.names().isEmpty()) {
+            transactions.deferred().setAll(set.deferred());
+        } else {
+            List<Long> constraints = new ArrayList<>();
+            set.names().forEach(name -> constraints.addAll(find(name, set.deferred())));
+            transactions.deferred().set(constraints, set.deferred());
+        }
+        if (!set.deferred()) {
+            runner.checkDeferred(DeferredChecker::checkImmediate);
+        }
+    }
+
+    /// The oids of those that have the name, in the first schema that has some.
+    private List<Long> find(QualifiedName name, boolean deferred) {
+        Schema schema = transactions.schema();
+        List<String> schemas =
+                name.qualifier().isEmpty()
+                        ? session.searchPath()
+                        : List.of(name.qualifier().getLast());
+        for (String candidate : schemas) {
+            List<Long> found = new ArrayList<>();
+            for (TableDescriptor table : schema.tables()) {
+                if (table.schema().equals(candidate)) {
+                    addNamed(name.last(), table, deferred, found);
+                }
+            }
+            if (!found.isEmpty()) {
+                return found;
+            }
+        }
+        throw new QuorateException(
+                ErrorCode.UNDEFINED_OBJECT,
+                "constraint \"" + String.join(".", name.parts()) + "\" does not exist");
+    }
+
+    private static void addNamed(
+            String name, TableDescriptor table, boolean deferred, List<Long> found) {
+        for (ForeignKeyDescriptor key : table.foreignKeys()) {
+            if (key.name().equals(name)) {
+                requireDeferrable(key.deferral(), name);
+                found.add(key.oid());
+            }
+        }
+        for (IndexDescriptor index : table.indexes()) {
+            if (name.equals(index.constraint())) {
+                requireDeferrable(index.deferral(), name);
+                if (index.primary() && deferred) {
+                    throw DdlErrors.unsupported("deferring a primary key", 0);
+                }
+                found.add(index.oid());
+            }
+        }
+    }
+
+    private static void requireDeferrable(Deferral deferral, String name) {
+        if (!deferral.isDeferrable()) {
+            throw new QuorateException(
+                    ErrorCode.WRONG_OBJECT_TYPE, "constraint \"" + name + "\" is not deferrable");
+        }
+    }
+}

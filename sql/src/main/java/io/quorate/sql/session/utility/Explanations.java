@@ -1,0 +1,233 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Clock;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.parse.ast.Option;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.plan.explain.PlanJson;
+import io.quorate.sql.plan.explain.PlanPrinter;
+import io.quorate.sql.session.plancache.CachedPlan;
+import io.quorate.sql.session.portal.RowPortal;
+import io.quorate.sql.session.portal.RowPortals;
+import io.quorate.sql.session.prepared.CachedPlans;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.prepared.StatementKinds;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// EXPLAIN.
+final class Explanations {
+    private final SessionScope session;
+    private final RowPortals portals;
+    private final CachedPlans cachedPlans;
+    private final PrepareStatements prepared;
+    private final LongSupplier clock;
+
+    Explanations(
+            SessionScope session,
+            RowPortals portals,
+            CachedPlans cachedPlans,
+            PrepareStatements prepared,
+            Clock clock) {
+        this.portals = portals;
+        this.cachedPlans = cachedPlans;
+        this.session = session;
+        this.prepared = prepared;
+        this.clock = clock::nanos;
+    }
+
+    /// Null for an option that was not written.
+    private record Options(
+            @Nullable Boolean analyze,
+            @Nullable Boolean verbose,
+            @Nullable Boolean costs,
+            @Nullable Boolean timing,
+            @Nullable Boolean summary,
+            boolean json) {
+        static Options of(List<Option> options) {
+            Map<String, Boolean> flags = new LinkedHashMap<>();
+            boolean json = false;
+            for (Option option : options) {
+                switch (option.name()) {
+                    case "analyze", "verbose", "costs", "timing", "summary" ->
+                            flags.put(option.name(), option.flag());
+                    // Quorate has no buffers and no log of its own to tell of, and tells no
+                    // settings.
+                    case "buffers", "wal", "settings" -> flags.put(option.name(), option.flag());
+                    case "format" -> json = isJson(option);
+                    default ->
+                            throw new QuorateException(
+                                            ErrorCode.SYNTAX_ERROR,
+                                            "unrecognized EXPLAIN option \"" + option.name() + "\"")
+                                    .withPosition(option.position());
+                }
+            }
+            for (String name : List.of("wal", "timing")) {
+                if (flags.getOrDefault(name, false) && !flags.getOrDefault("analyze", false)) {
+                    throw new QuorateException(
+                            ErrorCode.INVALID_PARAMETER_VALUE,
+                            "EXPLAIN option "
+                                    + name.toUpperCase(Locale.ROOT)
+                                    + " requires ANALYZE");
+                }
+            }
+            return new Options(
+                    flags.get("analyze"),
+                    flags.get("verbose"),
+                    flags.get("costs"),
+                    flags.get("timing"),
+                    flags.get("summary"),
+                    json);
+        }
+
+        private static boolean isJson(Option option) {
+            return switch (option.text().toLowerCase(Locale.ROOT)) {
+                case "text" -> false;
+                case "json" -> true;
+                case "xml", "yaml" ->
+                        throw DdlErrors.unsupported(
+                                "EXPLAIN (FORMAT " + option.text().toUpperCase(Locale.ROOT) + ")",
+                                option.position());
+                default ->
+                        throw new QuorateException(
+                                        ErrorCode.INVALID_PARAMETER_VALUE,
+                                        "unrecognized value for EXPLAIN option \"format\": \""
+                                                + option.text()
+                                                + "\"")
+                                .withPosition(option.position());
+            };
+        }
+
+        boolean measures() {
+            return Boolean.TRUE.equals(analyze);
+        }
+
+        boolean sums() {
+            return summary == null ? measures() : summary;
+        }
+
+        PlanPrinter.Style style() {
+            return new PlanPrinter.Style(
+                    Boolean.TRUE.equals(verbose),
+                    !Boolean.FALSE.equals(costs),
+                    !Boolean.FALSE.equals(timing));
+        }
+    }
+
+    static SqlType typeOf(UtilityStatement.Explain explain) {
+        return Options.of(explain.options()).json() ? SqlType.JSON : SqlType.TEXT;
+    }
+
+    UtilityResult run(
+            UtilityStatement.Explain explain,
+            List<SqlType> types,
+            @Nullable Object[] parameters,
+            StatementContext context) {
+        Options options = Options.of(explain.options());
+        long start = clock.getAsLong();
+        StatementHandle handle =
+                types.isEmpty()
+                        ? handle(explain, options)
+                        : portals.planner()
+                                .prepare("", explain.statement(), new ArrayList<>(types))
+                                .asInner();
+        @Nullable Object[] values =
+                explain.statement() instanceof UtilityStatement.Execute execute
+                        ? prepared.valuesOf(execute, handle, context)
+                        : types.isEmpty() ? handle.literals() : parameters;
+        Meter meter = options.measures() ? new Meter(clock) : null;
+        RowPortal portal = portals.open(handle, values, meter);
+        CompiledPlan plan = portal.statement().planFor(session.schema());
+        long planned = clock.getAsLong();
+        Map<String, Object> summary = new LinkedHashMap<>();
+        if (options.measures()) {
+            summary.put("Plan Source", source(handle, plan));
+        }
+        summary.put("Planning Time", (planned - start) / 1e6);
+        if (options.measures()) {
+            try (portal) {
+                portal.execute(
+                        0,
+                        row -> {
+                            // Only how they came about is asked for.
+                        });
+            }
+            plan = portal.plan();
+            Meter measured = Check.present(meter, "ANALYZE has a meter");
+            summary.put(
+                    measured.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
+                    measured.keysRead());
+            summary.put("Execution Time", (clock.getAsLong() - planned) / 1e6);
+        }
+        if (!options.sums()) {
+            summary.clear();
+        }
+        if (options.style().verbose()) {
+            summary.put("Planner", plan.physical().planning().path().title());
+        }
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        if (options.json()) {
+            rows.add(new Object[] {PlanJson.of(plan.physical(), options.style(), meter, summary)});
+        } else {
+            PlanPrinter.text(plan.physical(), options.style(), meter)
+                    .forEach(line -> rows.add(new Object[] {line}));
+            summary.forEach((name, value) -> rows.add(new Object[] {name + ": " + text(value)}));
+        }
+        return new UtilityResult.Rows(rows, "EXPLAIN");
+    }
+
+    /// A statement that is run is run as it would be if it came alone, by a plan that is known perhaps. Only
+    /// where nothing would tell of it, one is made.
+    private StatementHandle handle(UtilityStatement.Explain explain, Options options) {
+        if (explain.statement() instanceof UtilityStatement.Execute execute) {
+            return prepared.statementOf(execute);
+        }
+        if (!StatementKinds.hasPlan(explain.statement())) {
+            throw DdlErrors.unsupported(
+                    "EXPLAIN of this statement", explain.statement().position());
+        }
+        StatementHandle known =
+                options.measures() && options.sums()
+                        ? cachedPlans.find(explain.sent(), CachedPlans.UNDECLARED)
+                        : null;
+        return (known == null
+                        ? portals.planner().prepare("", explain.statement(), List.of())
+                        : known)
+                .asInner();
+    }
+
+    private static String source(StatementHandle handle, CompiledPlan plan) {
+        if (!handle.parameters().isEmpty()) {
+            return handle.isGeneric(plan)
+                    ? "generic, made for all values"
+                    : "custom, made for these values";
+        }
+        CachedPlan known = handle.known();
+        if (known == null) {
+            return "made anew";
+        }
+        return switch (known) {
+            case CachedPlan.OfText _ -> "known by its text";
+            case CachedPlan.OfShape _ -> "known by its text without literals";
+        };
+    }
+
+    private static String text(Object value) {
+        return value instanceof Double millis
+                ? String.format(Locale.ROOT, "%.3f ms", millis)
+                : value.toString();
+    }
+}

@@ -1,0 +1,209 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.CheckDescriptor;
+import io.quorate.sql.catalog.ForeignKeyDescriptor;
+import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TablePart;
+import io.quorate.sql.catalog.TypeDescriptor.DomainType;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.online.ConcurrentIndexes.Target;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.integrity.TableCheck;
+import io.quorate.sql.optimize.Planner;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.state.SessionScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// ADMIN CHECK TABLE and REINDEX. A partition stands for the table that holds its rows.
+final class IntegrityStatements {
+    private final SessionScope session;
+    private final StatementRunner runner;
+    private final Binder binder;
+    private final Planner planner;
+    private final DdlExecutor ddl;
+    private final SchemaChange change;
+
+    IntegrityStatements(
+            SessionScope session,
+            StatementRunner runner,
+            Binder binder,
+            Planner planner,
+            DdlExecutor ddl,
+            SchemaChange change) {
+        this.session = session;
+        this.runner = runner;
+        this.binder = binder;
+        this.planner = planner;
+        this.ddl = ddl;
+        this.change = change;
+    }
+
+    /// Returns the command tag.
+    String check(UtilityStatement.CheckTables statement, StatementContext parent) {
+        StatementContext context =
+                runner.admitReader(
+                        parent, schema -> withReferenced(checked(statement, schema), schema));
+        Schema schema = context.schema();
+        ExecutionContext execution = context.execution(new Object[0]);
+        TableCheck check = new TableCheck(context.transaction(), schema, session.format());
+        for (TableDescriptor table : checked(statement, schema)) {
+            check.run(table, revalidation(table, schema).in(execution));
+        }
+        return "ADMIN CHECK TABLE";
+    }
+
+    private List<TableDescriptor> checked(UtilityStatement.CheckTables statement, Schema schema) {
+        List<TableDescriptor> tables =
+                statement.tables().stream().map(name -> table(name, schema)).toList();
+        tables.forEach(table -> refusePending(table, schema));
+        return tables;
+    }
+
+    private static List<TableDescriptor> withReferenced(
+            List<TableDescriptor> tables, Schema schema) {
+        List<TableDescriptor> all = new ArrayList<>(tables);
+        for (TableDescriptor table : tables) {
+            for (ForeignKeyDescriptor key : table.foreignKeys()) {
+                all.add(
+                        Check.present(
+                                schema.table(key.referencedTable()), "a referenced table exists"));
+            }
+        }
+        return all;
+    }
+
+    /// A constraint need not hold while its deferred checks are pending.
+    private void refusePending(TableDescriptor table, Schema schema) {
+        change.refusePending(table, "ADMIN CHECK TABLE");
+        for (ForeignKeyDescriptor key : table.foreignKeys()) {
+            change.refusePending(
+                    Check.present(schema.table(key.referencedTable()), "a referenced table exists"),
+                    "check references to");
+        }
+    }
+
+    /// Converting rows from the table without its domains evaluates all constraints on a single row.
+    private RowConversion revalidation(TableDescriptor table, Schema schema) {
+        TableDescriptor plain =
+                table.withColumns(
+                        table.columns().stream()
+                                .map(column ->
+                                        isNotValid(schema.domain(column.domain()))
+                                                ? column
+                                                : column.withDomain(0))
+                                .toList(),
+                        table.nextColumnId());
+        BindContext context = new BindContext(schema, session.searchPath(), session.format());
+        return new RowConversion(
+                planner.conversion(binder.conversion(plain, table, Map.of(), context)));
+    }
+
+    /// Whether stored values may violate the domain.
+    private static boolean isNotValid(@Nullable DomainType domain) {
+        return domain != null && !domain.checks().stream().allMatch(CheckDescriptor::validated);
+    }
+
+    /// Returns the command tag.
+    String rebuild(UtilityStatement.Rebuild statement) {
+
+        session.authorize(statement, session.schema(), session.searchPath());
+        List<TableDescriptor> tables = tablesOf(statement);
+        String index = indexNamedIn(statement);
+        if (index != null) {
+            ddl.rebuilds().rebuildIndex(tables.getFirst(), index, change);
+        } else {
+            ddl.rebuilds().rebuildTables(tables, change);
+        }
+        return "REINDEX";
+    }
+
+    /// The indexes that a REINDEX is about.
+    List<Target> indexesOf(UtilityStatement.Rebuild statement) {
+        String name = indexNamedIn(statement);
+        List<Target> targets = new ArrayList<>();
+        for (TableDescriptor table : tablesOf(statement)) {
+            for (IndexDescriptor index : table.indexes()) {
+                if (name == null ? !index.primary() : index.name().equals(name)) {
+                    targets.add(new Target(table.oid(), index));
+                }
+            }
+        }
+        return targets;
+    }
+
+    private static @Nullable String indexNamedIn(UtilityStatement.Rebuild statement) {
+        QualifiedName name = statement.name();
+        return name != null && statement.command().equals("reindex index") ? name.last() : null;
+    }
+
+    /// CLUSTER is refused: rows are always in primary key order. System catalogs have no indexes.
+    private List<TableDescriptor> tablesOf(UtilityStatement.Rebuild statement) {
+        QualifiedName name = statement.name();
+        if (name == null || statement.command().equals("cluster")) {
+            throw DdlErrors.unsupported(statement.command(), statement.position());
+        }
+        Schema schema = session.schema();
+        return switch (statement.command()) {
+            case "reindex index" -> List.of(session.requireTableOfIndex(name, schema));
+            case "reindex table" ->
+                    session.requireRelation(name, schema) instanceof SystemView
+                            ? List.of()
+                            : List.of(table(name, schema));
+            case "reindex schema" -> tablesIn(name.last(), schema);
+            case "reindex database" -> {
+                requireCurrentDatabase(name);
+                yield List.copyOf(schema.tables());
+            }
+            case "reindex system" -> {
+                requireCurrentDatabase(name);
+                yield List.of();
+            }
+            default -> throw Check.unreachable("the parser knows no " + statement.command());
+        };
+    }
+
+    private static List<TableDescriptor> tablesIn(String written, Schema schema) {
+        String namespace = written.equals(Schema.TEMPORARY) ? schema.temporaryNamespace() : written;
+        if (namespace == null || !schema.hasNamespace(namespace)) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_SCHEMA_NAME, "schema \"" + written + "\" does not exist");
+        }
+        return schema.tables().stream().filter(table -> table.schema().equals(namespace)).toList();
+    }
+
+    private void requireCurrentDatabase(QualifiedName name) {
+        if (!name.last().equals(session.schema().database().name())) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "can only reindex the currently open database");
+        }
+    }
+
+    private TableDescriptor table(QualifiedName name, Schema schema) {
+        return switch (session.requireRelation(name, schema)) {
+            case TableDescriptor table -> table;
+            case TablePart part -> part.table();
+            case ViewDescriptor _, SystemView _ ->
+                    throw new QuorateException(
+                            ErrorCode.WRONG_OBJECT_TYPE,
+                            "\"" + name.last() + "\" is not a table or materialized view");
+        };
+    }
+}

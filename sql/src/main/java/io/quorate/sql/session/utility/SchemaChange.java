@@ -1,0 +1,369 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.RandomSource;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.activity.IndexProgress;
+import io.quorate.sql.algebra.BoundConversion;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.DefinitionBinder;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.SequencePosition;
+import io.quorate.sql.catalog.StoredQuery;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.ddl.DdlStatementSession;
+import io.quorate.sql.ddl.online.JobSession;
+import io.quorate.sql.ddl.schema.SchemaPublisher;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.ComputedColumns;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.exec.runtime.ExecutionContext;
+import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.session.portal.RowPortals;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.Activity;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The session as one DDL statement sees it. The queries and expressions of the statement run as its children.
+final class SchemaChange implements DdlStatementSession, JobSession {
+    private final Services services;
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final StatementPlanner planner;
+    private final StatementRunner runner;
+    private final Activity activity;
+    private final SettingStatements settings;
+    private final StatementContext parent;
+
+    /// Comes first in the search path while the elements of CREATE SCHEMA run.
+    private @Nullable String schemaBeingMade;
+
+    SchemaChange(
+            Services services,
+            SessionScope session,
+            RowPortals portals,
+            SettingStatements settings,
+            StatementContext parent) {
+        this.services = services;
+        this.session = session;
+        this.settings = settings;
+        this.parent = parent;
+        transactions = session.transactions();
+        planner = portals.planner();
+        runner = portals.runner();
+        activity = portals.activity();
+    }
+
+    // The transaction.
+
+    @Override
+    public SchemaTransaction changes() {
+        return transactions.changes();
+    }
+
+    @Override
+    public <T> T commitStep(Supplier<T> step) {
+        try {
+            T result = runner.changeSchema(step);
+            runner.commit();
+            return result;
+        } catch (RuntimeException failure) {
+            transactions.rollback();
+            throw failure;
+        }
+    }
+
+    @Override
+    public SchemaPublisher publisher() {
+        return transactions.publisher();
+    }
+
+    @Override
+    public boolean isInBlock() {
+        return transactions.isInBlock();
+    }
+
+    @Override
+    public void refusePending(TableDescriptor table, String command) {
+        if (transactions.deferred().concerns(table.oid())) {
+            throw new QuorateException(
+                    ErrorCode.OBJECT_IN_USE,
+                    "cannot "
+                            + command
+                            + " \""
+                            + table.name()
+                            + "\" because it has pending trigger events");
+        }
+    }
+
+    // Names and roles.
+
+    @Override
+    public List<String> searchPath() {
+        String first = schemaBeingMade;
+        if (first == null) {
+            return session.searchPath();
+        }
+        List<String> path = new ArrayList<>(List.of(first));
+        path.addAll(session.searchPath());
+        return path;
+    }
+
+    @Override
+    public String creationSchema() {
+        List<String> path = lastingPath();
+        if (path.isEmpty()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_SCHEMA_NAME, "no schema has been selected to create in");
+        }
+        return path.getFirst();
+    }
+
+    @Override
+    public void inSchema(String name, Runnable work) {
+        schemaBeingMade = name;
+        try {
+            work.run();
+        } finally {
+            schemaBeingMade = null;
+        }
+    }
+
+    @Override
+    public Principal principal() {
+        return session.principal();
+    }
+
+    @Override
+    public void authorize(Statement statement) {
+        session.authorize(statement, changes().known(), searchPath());
+    }
+
+    @Override
+    public void actAs(long role, Runnable work) {
+        session.roles().actAs(role, work);
+    }
+
+    @Override
+    public Relation requireRelation(QualifiedName name) {
+        return session.requireRelation(name, changes().known());
+    }
+
+    // Statements inside the change.
+
+    @Override
+    public @Nullable Object evaluate(Expression expression, SqlType type) {
+        // The client wrote the expression, and it may hold subqueries.
+        Schema schema = session.schema();
+        Query query = Statements.valueOf(expression, Deparser.typeName(type, schema, List.of()));
+        @Nullable Object[] row = firstRow(planner.plan(query, schema, List.of()), schema);
+        return row == null ? null : row[0];
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] firstRow(String sql) {
+        Schema schema = transactions.schema();
+        return firstRow(
+                planner.planUnchecked(Parser.parseStatement(sql), schema, List.of()), schema);
+    }
+
+    private @Nullable Object @Nullable [] firstRow(CompiledPlan plan, Schema schema) {
+        try (Execution execution = start(plan, schema)) {
+            return execution.next();
+        }
+    }
+
+    @Override
+    public void change(String sql) {
+        Schema schema = transactions.schema();
+        CompiledPlan plan = planner.planUnchecked(Parser.parseStatement(sql), schema, List.of());
+        try (Execution execution = start(plan, schema)) {
+            while (execution.next() != null) {
+                Cancellation.check();
+            }
+        }
+    }
+
+    @Override
+    public List<OutputColumn> columnsOf(Query query) {
+        return planner.plan(query, session.schema(), List.of()).physical().columns();
+    }
+
+    @Override
+    public Execution run(StoredQuery query) {
+        return start(services.binder().bindWithPrivileges(query, bindContext()));
+    }
+
+    @Override
+    public Execution run(Query query) {
+        return start(
+                services.binder()
+                        .bindWithPrivileges(query, bindContext(), List.of(), OpenLiterals.none()));
+    }
+
+    private Execution start(Binder.Bound bound) {
+        CompiledPlan plan =
+                new CompiledPlan(services.planner().plan(bound.statement()), bound.privileges());
+        return start(planner.authorize(plan), session.schema());
+    }
+
+    private Execution start(CompiledPlan plan, Schema schema) {
+        return runner.startInSchemaChange(parent, schema, plan);
+    }
+
+    private ExecutionContext context(Schema schema) {
+        return runner.child(parent, schema).execution(new Object[0]);
+    }
+
+    @Override
+    public Workspace workspace() {
+        return parent.workspace();
+    }
+
+    // Definitions.
+
+    private BindContext bindContext() {
+        return new BindContext(changes().known(), searchPath(), session.format());
+    }
+
+    @Override
+    public void checkGenerated(ColumnDescriptor column, TableDescriptor table) {
+        services.binder().checkGenerated(column, table, bindContext());
+    }
+
+    @Override
+    public SqlType typeOfIndexed(
+            Expression expression, boolean isPredicate, TableDescriptor table) {
+        return services.binder().bindOfIndex(expression, isPredicate, table, bindContext()).type();
+    }
+
+    @Override
+    public Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table) {
+        ComputedColumns columns =
+                new ComputedColumns(
+                        services.planner()
+                                .computed(
+                                        table,
+                                        services.binder().generatedOf(table, bindContext())));
+        ExecutionContext context = context(changes().known());
+        return row -> columns.fill(row, context);
+    }
+
+    @Override
+    public boolean isVolatile(ColumnDescriptor column) {
+        return Exprs.isVolatile(services.binder().defaultOf(column, bindContext()));
+    }
+
+    @Override
+    public void checkDefault(ColumnDescriptor old, ColumnDescriptor column) {
+        services.binder().checkDefault(old, column, bindContext());
+    }
+
+    @Override
+    public UnaryOperator<@Nullable Object[]> conversion(
+            TableDescriptor before, TableDescriptor after, Map<Integer, Expression> using) {
+        BoundConversion bound = services.binder().conversion(before, after, using, bindContext());
+        return new RowConversion(services.planner().conversion(bound))
+                .in(context(changes().known()));
+    }
+
+    @Override
+    public DefinitionBinder definitions() {
+        return definitions(searchPath());
+    }
+
+    @Override
+    public DefinitionBinder definitions(List<String> searchPath) {
+        Schema schema = changes().known();
+        SessionFormat format =
+                session.format().withNames(services.catalogFunctions().names(schema, searchPath));
+        return services.binder().definitions(new BindContext(schema, searchPath, format));
+    }
+
+    @Override
+    public @Nullable List<Boolean> updatable(ViewDescriptor view, Consumer<String> reason) {
+        return services.binder().updatable(view, bindContext(), reason);
+    }
+
+    // The rest of the session.
+
+    @Override
+    public Map<String, String> changedDefaults(
+            Map<String, String> defaults, SessionStatement change) {
+        return settings.changedDefaults(defaults, change);
+    }
+
+    @Override
+    public int processId() {
+        return session.login().processId();
+    }
+
+    @Override
+    public long newId() {
+        return services.schemas().newId();
+    }
+
+    @Override
+    public SequencePosition positionOf(SequenceDescriptor sequence) {
+        return services.sequences().position(sequence);
+    }
+
+    @Override
+    public RandomSource random() {
+        return services.env().random();
+    }
+
+    @Override
+    public SessionFormat format() {
+        return session.format();
+    }
+
+    @Override
+    public void notice(String sqlState, String message, @Nullable String detail) {
+        session.notice(new Notice("NOTICE", sqlState, message, detail, null));
+    }
+
+    @Override
+    public void warn(String sqlState, String message) {
+        session.warn(sqlState, message);
+    }
+
+    @Override
+    public void progress(@Nullable IndexProgress progress) {
+        activity.show(progress);
+    }
+}

@@ -1,0 +1,186 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.TransactionStatement;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.session.setting.SearchPath;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.datetime.DateTimes;
+import io.quorate.sql.type.datetime.Interval;
+import io.quorate.sql.type.encoding.TypeText;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// SET, RESET, SHOW, and the transaction modes of BEGIN and SET TRANSACTION.
+final class SettingStatements {
+    private final SessionScope session;
+    private final Settings settings;
+    private final TransactionState transactions;
+
+    SettingStatements(SessionScope session) {
+        this.session = session;
+        settings = session.settings();
+        transactions = session.transactions();
+    }
+
+    String set(SessionStatement.Set set) {
+        String name = set.name().toLowerCase(Locale.ROOT);
+
+        if (set.local()) {
+            session.warnOutsideBlock("SET LOCAL");
+        } else if (Settings.TRANSACTION_MODES.contains(name)) {
+            session.warnOutsideBlock("SET " + name);
+        }
+        change(set.name(), valueOf(set), set.local());
+        return "SET";
+    }
+
+    /// The defaults of a database or role after the SET or RESET of an ALTER statement.
+    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change) {
+        Map<String, String> changed = new LinkedHashMap<>(defaults);
+        String name =
+                switch (change) {
+                    case SessionStatement.Set set -> set.name();
+                    case SessionStatement.Reset reset -> reset.name();
+                    default -> throw Check.unreachable("the parser gives SET or RESET");
+                };
+        if (isRole(name.toLowerCase(Locale.ROOT))) {
+            throw DdlErrors.unsupported("a default for \"" + name + "\"", change.position());
+        }
+        String value = change instanceof SessionStatement.Set set ? valueOf(set) : null;
+        if (value != null) {
+            changed.put(settings.displayName(name), settings.checkDefault(name, value));
+        } else if (name.equals("all")) {
+            changed.clear();
+        } else {
+            changed.remove(settings.displayName(name));
+        }
+        return changed;
+    }
+
+    /// Null for DEFAULT.
+    private @Nullable String valueOf(SessionStatement.Set set) {
+        String name = set.name().toLowerCase(Locale.ROOT);
+        List<String> parts = new ArrayList<>();
+        for (SessionStatement.SettingValue value : set.values()) {
+            parts.add(
+                    switch (value) {
+                        case SessionStatement.SettingValue.Text text ->
+                                name.equals("search_path")
+                                        ? SearchPath.element(
+                                                text.text(), transactions.newestSchema())
+                                        : text.text();
+                        case SessionStatement.SettingValue.QuotedName quoted ->
+                                name.equals("search_path")
+                                        ? Identifiers.quote(quoted.name())
+                                        : quoted.name();
+                        case SessionStatement.SettingValue.Number number -> number.text();
+                        case SessionStatement.SettingValue.Interval interval -> hoursOf(interval);
+                    });
+        }
+        return parts.isEmpty() ? null : String.join(", ", parts);
+    }
+
+    String reset(String name) {
+        if (name.equals("all")) {
+            settings.resetAll();
+        } else {
+            change(name, null, false);
+        }
+        return "RESET";
+    }
+
+    void setTransaction(TransactionStatement.SetTransaction set) {
+        if (!set.session()) {
+            session.warnOutsideBlock("SET TRANSACTION");
+        }
+        setModes(set.modes(), set.session());
+    }
+
+    /// @param asDefaults whether the modes are for later transactions instead of the current one
+    void setModes(TransactionStatement.Modes modes, boolean asDefaults) {
+        String prefix = asDefaults ? "default_transaction_" : "transaction_";
+        if (modes.isolation() != null) {
+            change(prefix + "isolation", modes.isolation().sql(), false);
+        }
+        if (modes.readOnly() != null) {
+            change(prefix + "read_only", modes.readOnly().toString(), false);
+        }
+        if (modes.deferrable() != null) {
+            change(prefix + "deferrable", modes.deferrable().toString(), false);
+        }
+    }
+
+    /// The current transaction's modes by setting name, for AND CHAIN.
+    Map<String, String> modes() {
+        Map<String, String> modes = new LinkedHashMap<>();
+        Settings.TRANSACTION_MODES.forEach(name -> modes.put(name, settings.require(name)));
+        return modes;
+    }
+
+    /// @param value null to reset the setting
+    void change(String name, @Nullable String value, boolean local) {
+        settings.set(
+                name,
+                value,
+                local,
+                transactions.hasSnapshot()
+                        ? Settings.Phase.AFTER_FIRST_QUERY
+                        : Settings.Phase.BEFORE_FIRST_QUERY);
+    }
+
+    List<OutputColumn> showColumns(String name) {
+        List<String> columns =
+                name.equals("all")
+                        ? List.of("name", "setting", "description")
+                        : List.of(settings.displayName(name));
+        return columns.stream().map(column -> OutputColumn.computed(column, SqlType.TEXT)).toList();
+    }
+
+    UtilityResult show(String name) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        if (name.equals("all")) {
+            settings.listed()
+                    .forEach(each ->
+                            rows.add(new Object[] {each.name(), each.value(), each.description()}));
+        } else {
+            rows.add(new Object[] {settings.require(name)});
+        }
+        return new UtilityResult.Rows(rows, "SHOW");
+    }
+
+    private static boolean isRole(String name) {
+        return name.equals("role") || name.equals("session_authorization");
+    }
+
+    /// The hours east of Greenwich that an interval tells.
+    private String hoursOf(SessionStatement.SettingValue.Interval written) {
+        SqlType type = TypeBinder.resolve(written.type());
+        Interval interval = (Interval) TypeText.decode(type, written.text(), session.format());
+        if (interval.months() != 0 || interval.days() != 0) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_PARAMETER_VALUE,
+                    "cannot specify "
+                            + (interval.months() != 0 ? "months" : "days")
+                            + " in time zone interval");
+        }
+        return BigDecimal.valueOf(interval.micros())
+                .divide(BigDecimal.valueOf(DateTimes.MICROS_PER_HOUR), MathContext.DECIMAL64)
+                .toPlainString();
+    }
+}

@@ -1,0 +1,192 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.ResultColumn;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.parse.ast.SystemTime;
+import io.quorate.sql.parse.ast.TransactionStatement.Modes;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.portal.RowPortals;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.SnapshotNames;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SqlType;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Transactions that read at a chosen snapshot, with the schema of that time: AS OF SYSTEM TIME and SET TRANSACTION
+/// SNAPSHOT.
+final class Snapshots {
+    private static final TransactionOptions READER =
+            new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
+
+    private final SessionScope session;
+    private final Services services;
+    private final TransactionState transactions;
+    private final RowPortals portals;
+
+    Snapshots(SessionScope session, Services services, RowPortals portals) {
+        this.session = session;
+        this.services = services;
+        this.portals = portals;
+        transactions = session.transactions();
+    }
+
+    /// SET TRANSACTION SNAPSHOT.
+    void adopt(String identifier) {
+        session.warnOutsideBlock("SET TRANSACTION");
+        requireNoQuery("SET TRANSACTION SNAPSHOT");
+        if (session.settings().forStatements().isolation() == Isolation.READ_COMMITTED) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "a snapshot-importing transaction must have isolation level SERIALIZABLE or"
+                            + " REPEATABLE READ");
+        }
+        Timestamp snapshot = SnapshotNames.exported(identifier, database(), now());
+        transactions.beginAt(snapshot, catalogAt(snapshot), false);
+    }
+
+    /// Makes the transaction a read-only one at the time in the modes of BEGIN or SET TRANSACTION, if there is one.
+    void apply(Modes modes) {
+        SystemTime time = modes.asOf();
+        if (time == null) {
+            return;
+        }
+        if (Boolean.FALSE.equals(modes.readOnly())) {
+            throw new QuorateException(
+                            ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                            "a transaction with AS OF SYSTEM TIME is read-only")
+                    .withPosition(time.position());
+        }
+        beginAsOf(time);
+    }
+
+    /// Plans a query against the schema of its time, to learn its parameters and columns.
+    StatementHandle describe(
+            UtilityStatement.AsOf asOf, String text, List<@Nullable SqlType> declaredTypes) {
+        StatementHandle query =
+                transactions.withCatalog(
+                        catalogAt(timestampOf(asOf.time())),
+                        () -> portals.planner().prepare(text, asOf.query(), declaredTypes));
+        StatementHandle handle = StatementHandle.ofUtility(session, asOf, text, query.outputs());
+        handle.inheritParameters(query);
+        return handle;
+    }
+
+    /// Runs a query in a transaction of its own.
+    UtilityResult run(
+            UtilityStatement.AsOf asOf, StatementHandle handle, @Nullable Object[] values) {
+        if (transactions.isInBlock() || !transactions.isFresh()) {
+            throw new QuorateException(
+                            ErrorCode.ACTIVE_SQL_TRANSACTION,
+                            "a query with AS OF SYSTEM TIME cannot run inside a transaction")
+                    .withHint("Use BEGIN AS OF SYSTEM TIME instead.");
+        }
+        beginAsOf(asOf.time());
+        StatementHandle query =
+                portals.planner()
+                        .prepare(handle.text(), asOf.query(), new ArrayList<>(handle.parameters()));
+        return new UtilityResult.Delegated(new PastPortal(portals.open(query, values, null)));
+    }
+
+    private void beginAsOf(SystemTime time) {
+        requireNoQuery("AS OF SYSTEM TIME");
+        Timestamp snapshot = timestampOf(time);
+        Catalog catalog = catalogAt(snapshot);
+        Settings settings = session.settings();
+        Settings.Phase phase = Settings.Phase.BEFORE_FIRST_QUERY;
+        settings.set("transaction_read_only", "on", false, phase);
+        if (settings.forStatements().isolation() == Isolation.READ_COMMITTED) {
+            settings.set("transaction_isolation", "repeatable read", false, phase);
+        }
+        transactions.beginAt(snapshot, catalog, true);
+    }
+
+    private void requireNoQuery(String what) {
+        if (transactions.hasSnapshot()) {
+            throw new QuorateException(
+                    ErrorCode.ACTIVE_SQL_TRANSACTION, what + " must be called before any query");
+        }
+    }
+
+    private Timestamp timestampOf(SystemTime time) {
+        return SnapshotNames.systemTime(time, session.format(), now(), services);
+    }
+
+    private Timestamp now() {
+        Transaction clock = services.transactions().begin(READER);
+        try {
+            return clock.start();
+        } finally {
+            clock.rollback();
+        }
+    }
+
+    private Catalog catalogAt(Timestamp snapshot) {
+        Transaction reader = services.transactions().beginAt(READER, snapshot);
+        try {
+            Catalog catalog = services.schemas().catalogAt(reader, services.schemas().catalog());
+            if (catalog.database(database()) == null) {
+                throw new QuorateException(
+                        ErrorCode.INVALID_CATALOG_NAME,
+                        "database \"%s\" did not exist at that time"
+                                .formatted(transactions.schema().database().name()));
+            }
+            return catalog;
+        } finally {
+            reader.rollback();
+        }
+    }
+
+    private long database() {
+        return transactions.schema().databaseOid();
+    }
+
+    /// Ends the transaction with the query, so that no later statement before the next Sync reads the past.
+    private final class PastPortal implements Portal {
+        private final Portal query;
+        private boolean isComplete;
+
+        PastPortal(Portal query) {
+            this.query = query;
+        }
+
+        @Override
+        public List<ResultColumn> columns() {
+            return query.columns();
+        }
+
+        @Override
+        public boolean returnsRows() {
+            return query.returnsRows();
+        }
+
+        @Override
+        public Outcome execute(int rowsMax, RowSink sink) {
+            Outcome outcome = query.execute(rowsMax, sink);
+            if (outcome instanceof Outcome.Suspended) {
+                transactions.refuseStatements();
+            } else if (!isComplete) {
+                isComplete = true;
+                portals.runner().commit();
+            }
+            return outcome;
+        }
+
+        @Override
+        public void close() {
+            query.close();
+        }
+    }
+}

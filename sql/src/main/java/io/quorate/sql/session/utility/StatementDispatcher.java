@@ -1,0 +1,320 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.DdlExecutor;
+import io.quorate.sql.ddl.DdlStatements;
+import io.quorate.sql.ddl.region.RegionListing;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.ObjectStatement;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.RoleStatement;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.TransactionStatement;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.copy.CopyStatements;
+import io.quorate.sql.session.portal.Cursors;
+import io.quorate.sql.session.portal.EmptyPortal;
+import io.quorate.sql.session.portal.RowPortals;
+import io.quorate.sql.session.prepared.CachedPlans;
+import io.quorate.sql.session.prepared.NamedStatements;
+import io.quorate.sql.session.prepared.SessionMemory;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.prepared.StatementKinds;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.SessionFunctions;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Prepares any statement and makes its portal. One without a plan is a utility statement, and goes to the class of its
+/// family when it runs.
+public final class StatementDispatcher {
+    private final Services services;
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final SessionSequences sequences;
+    private final RowPortals portals;
+    private final StatementPlanner planner;
+    private final StatementRunner runner;
+    private final NamedStatements named;
+    private final SessionMemory memory;
+    private final SettingStatements settings;
+    private final Snapshots snapshots;
+    private final TransactionStatements transactionStatements;
+    private final CursorStatements cursors;
+    private final PrepareStatements prepared;
+    private final Explanations explanations;
+    private final NodeStatements nodes;
+    private final CopyStatements copies;
+
+    public StatementDispatcher(
+            Services services,
+            SessionFunctions functions,
+            RowPortals portals,
+            CachedPlans cachedPlans,
+            NamedStatements named,
+            Cursors openCursors,
+            SessionMemory memory) {
+        this.services = services;
+        this.portals = portals;
+        this.named = named;
+        this.memory = memory;
+        session = functions.session();
+        transactions = session.transactions();
+        sequences = functions.sequences();
+        planner = portals.planner();
+        runner = portals.runner();
+        settings = new SettingStatements(session);
+        snapshots = new Snapshots(session, services, portals);
+        transactionStatements = new TransactionStatements(session, runner, settings, snapshots);
+        cursors = new CursorStatements(transactions, portals, memory, openCursors);
+        prepared = new PrepareStatements(session, planner, runner, named);
+        explanations =
+                new Explanations(session, portals, cachedPlans, prepared, services.env().clock());
+        nodes = new NodeStatements(services.meta(), transactions);
+        copies = new CopyStatements(session, planner, runner);
+    }
+
+    public StatementHandle prepare(
+            String text, Statement statement, List<@Nullable SqlType> declaredTypes) {
+        if (StatementKinds.hasPlan(statement)) {
+            return planner.prepare(text, statement, declaredTypes);
+        }
+        requireReady(statement);
+        return statement instanceof UtilityStatement.AsOf asOf
+                ? snapshots.describe(asOf, text, declaredTypes)
+                : StatementHandle.ofUtility(session, statement, text, columnsOf(statement));
+    }
+
+    /// The statement as it is under the current schema.
+    public StatementHandle revalidate(StatementHandle handle) {
+        memory.use(handle);
+        if (handle.isEmpty() || transactions.status() == TransactionStatus.FAILED) {
+            return handle;
+        }
+        if (handle.hasPlan()) {
+            planner.genericPlanOf(handle, session.schema());
+            return handle;
+        }
+        // These take their columns from whatever has the name now.
+        Statement statement = handle.statement();
+        return statement instanceof UtilityStatement.Fetch
+                        || statement instanceof UtilityStatement.Execute
+                ? prepare(handle.text(), statement, List.of())
+                : handle;
+    }
+
+    public Portal portal(StatementHandle handle, @Nullable Object[] values) {
+        memory.use(handle);
+        if (handle.isEmpty()) {
+            return new EmptyPortal();
+        }
+        return handle.hasPlan()
+                ? portals.open(handle, values, null)
+                : new UtilityPortal(handle, () -> run(handle, values));
+    }
+
+    /// Continues the index jobs that a dead node left on a table.
+    public void resumeIndexJobs(long table) {
+        concurrent(schemaChange(runner.beginUtility())).resume(table);
+    }
+
+    private void requireReady(Statement statement) {
+        if (!StatementKinds.endsFailure(statement)) {
+            transactions.requireUsable();
+        }
+        if (StatementKinds.needsSchema(statement)) {
+            session.refreshSchema();
+        }
+    }
+
+    /// Null for a statement that returns no rows.
+    private @Nullable List<OutputColumn> columnsOf(Statement statement) {
+        return switch (statement) {
+            case SessionStatement.ShowRegions _ -> RegionListing.COLUMNS;
+            case SessionStatement.Show show -> settings.showColumns(show.name());
+            case SessionStatement.ShowNodes _ -> NodeStatements.COLUMNS;
+            case UtilityStatement.Explain explain ->
+                    List.of(OutputColumn.computed("QUERY PLAN", Explanations.typeOf(explain)));
+            case UtilityStatement.Execute execute ->
+                    revalidate(prepared.statementOf(execute)).outputs();
+            case UtilityStatement.Fetch fetch -> {
+                StatementHandle cursor = cursors.statementOf(fetch);
+                yield cursor == null ? null : cursor.outputs();
+            }
+            default -> null;
+        };
+    }
+
+    private UtilityResult run(StatementHandle handle, @Nullable Object[] values) {
+        portals.activity().runs(handle.text());
+        Statement statement = handle.statement();
+        try {
+            if (!StatementKinds.endsFailure(statement)) {
+                // Many of these do too little to look for a cancel themselves.
+                Cancellation.check();
+            }
+            requireReady(statement);
+            if (transactions.isReadOnly() && StatementKinds.changesSchema(statement)) {
+                throw new QuorateException(
+                        ErrorCode.READ_ONLY_SQL_TRANSACTION,
+                        "cannot change the schema in a read-only transaction");
+            }
+            session.authorize(statement, session.schema(), session.searchPath());
+            return dispatch(handle, values, runner.beginUtility());
+        } catch (QuorateException error) {
+            throw runner.visible(error);
+        }
+    }
+
+    private UtilityResult dispatch(
+            StatementHandle handle, @Nullable Object[] values, StatementContext context) {
+        Statement statement = handle.statement();
+        return switch (statement) {
+            case TransactionStatement transaction -> done(transactionStatements.run(transaction));
+            case SessionStatement.Set set -> done(settings.set(set));
+            case SessionStatement.Show show -> settings.show(show.name());
+            case SessionStatement.Reset reset -> done(settings.reset(reset.name()));
+            case SessionStatement.Discard discard -> done(discard(discard));
+            case SessionStatement.Listen listen -> {
+                transactions.channels().listen(listen.channel().text());
+                yield done("LISTEN");
+            }
+            case SessionStatement.Unlisten unlisten -> {
+                transactions
+                        .channels()
+                        .unlisten(unlisten.channel() == null ? null : unlisten.channel().text());
+                yield done("UNLISTEN");
+            }
+            case SessionStatement.Notify notify -> {
+                transactions.channels().send(notify.channel().text(), notify.payload());
+                yield done("NOTIFY");
+            }
+            case SessionStatement.Lock lock -> done(transactionStatements.lock(lock));
+            case TableStatement _,
+                    ObjectStatement _,
+                    RoleStatement _,
+                    UtilityStatement.Rebuild _,
+                    UtilityStatement.UpgradeCatalog _ ->
+                    done(changeSchema(statement, schemaChange(context)));
+            case UtilityStatement.AsOf asOf -> snapshots.run(asOf, handle, values);
+            case UtilityStatement.Copy copy -> new UtilityResult.Copy(copies.run(copy, context));
+            case UtilityStatement.Explain explain ->
+                    explanations.run(explain, handle.parameters(), values, context);
+            case UtilityStatement.Prepare prepare -> {
+                List<@Nullable SqlType> types = new ArrayList<>();
+                SchemaChange ddl = schemaChange(context);
+                prepare.parameterTypes().forEach(type -> types.add(DdlExecutor.typeOf(type, ddl)));
+                yield done(
+                        prepared.prepare(
+                                prepare,
+                                handle.text(),
+                                name -> prepare(name, prepare.statement(), types)));
+            }
+            case UtilityStatement.Execute execute -> {
+                StatementHandle target = prepared.statementOf(execute);
+                yield new UtilityResult.Delegated(
+                        portal(target, prepared.valuesOf(execute, target, context)));
+            }
+            case UtilityStatement.Deallocate deallocate -> done(prepared.deallocate(deallocate));
+            case UtilityStatement.DeclareCursor declare ->
+                    done(cursors.declare(declare, handle.text(), handle.parameters(), values));
+            case UtilityStatement.Fetch fetch -> cursors.fetch(fetch);
+            case UtilityStatement.CloseCursor close -> done(cursors.close(close));
+            case UtilityStatement.Vacuum vacuum ->
+                    done(new VacuumStatements(session, runner, services.statistics()).run(vacuum));
+            case UtilityStatement.CheckTables check ->
+                    done(integrity(schemaChange(context)).check(check, context));
+            case SessionStatement.ShowRegions show -> showRegions(show.table());
+            case SessionStatement.ShowNodes _ -> nodes.show();
+            case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
+            case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
+            case UtilityStatement.Do code -> throw DdlErrors.unsupported("DO", code.position());
+            case UtilityStatement.Call call -> throw DdlErrors.unsupported("CALL", call.position());
+            case Statement.Unsupported other ->
+                    throw DdlErrors.unsupported(other.command(), other.position());
+            case Query _, DataStatement _ -> throw Check.unreachable("it has a plan");
+        };
+    }
+
+    private String changeSchema(Statement statement, SchemaChange ddl) {
+        String tag = concurrent(ddl).runIfConcurrent(statement);
+        if (tag != null) {
+            return tag;
+        }
+        return runner.changeSchema(() ->
+                statement instanceof UtilityStatement.Rebuild rebuild
+                        ? DdlStatements.keepingRowTypes(ddl, () -> integrity(ddl).rebuild(rebuild))
+                        : services.ddlStatements().run(statement, ddl));
+    }
+
+    private SchemaChange schemaChange(StatementContext context) {
+        return new SchemaChange(services, session, portals, settings, context);
+    }
+
+    private IntegrityStatements integrity(SchemaChange ddl) {
+        return new IntegrityStatements(
+                session, runner, services.binder(), services.planner(), services.ddl(), ddl);
+    }
+
+    private ConcurrentStatements concurrent(SchemaChange ddl) {
+        return new ConcurrentStatements(
+                session, services.schemas(), services.ddl(), ddl, integrity(ddl));
+    }
+
+    private static UtilityResult done(String tag) {
+        return new UtilityResult.Done(tag);
+    }
+
+    private String discard(SessionStatement.Discard discard) {
+        switch (discard.kind()) {
+            case ALL -> {
+                if (transactions.isExplicit()) {
+                    throw new QuorateException(
+                            ErrorCode.ACTIVE_SQL_TRANSACTION,
+                            "DISCARD ALL cannot run inside a transaction block");
+                }
+                settings.reset("session_authorization");
+                settings.reset("all");
+                sequences.discard();
+                named.clear();
+                transactions.locks().unlockAdvisory();
+                transactions.channels().unlisten(null);
+                cursors.close(new UtilityStatement.CloseCursor(null, discard.position()));
+                transactions.temporary().discard();
+            }
+            case TEMP -> transactions.temporary().discard();
+            case SEQUENCES -> sequences.discard();
+            case PLANS -> {
+                // Cached plans belong to the node and are invalidated by schema changes.
+            }
+        }
+        return "DISCARD " + discard.kind();
+    }
+
+    private UtilityResult showRegions(@Nullable QualifiedName name) {
+        Schema schema = transactions.schema();
+        Relation table = name == null ? null : session.requireRelation(name, schema);
+        return new UtilityResult.Rows(
+                RegionListing.rows(services.regions(), schema, table, session.format()), "SHOW");
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorate.sql.session.utility;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.statistics.StatisticsKeeper;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.txn.api.Transaction;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// VACUUM, which has nothing to do, and ANALYZE.
+final class VacuumStatements {
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final StatementRunner runner;
+    private final StatisticsKeeper statistics;
+
+    VacuumStatements(SessionScope session, StatementRunner runner, StatisticsKeeper statistics) {
+        this.session = session;
+        this.runner = runner;
+        this.statistics = statistics;
+        transactions = session.transactions();
+    }
+
+    /// Returns the command tag.
+    String run(UtilityStatement.Vacuum vacuum) {
+        boolean analyzes =
+                !vacuum.vacuum()
+                        || vacuum.options().stream()
+                                .anyMatch(option -> option.name().equals("analyze"));
+        Schema schema = transactions.schema();
+        for (UtilityStatement.VacuumTarget target : vacuum.targets()) {
+            session.requireRelation(target.table(), schema);
+        }
+        if (vacuum.vacuum()) {
+            session.notice(
+                    new Notice(
+                            "NOTICE",
+                            "00000",
+                            "old row versions are deleted without VACUUM",
+                            null,
+                            null));
+        }
+        if (analyzes) {
+            analyze(vacuum.targets());
+        }
+        return vacuum.vacuum() ? "VACUUM" : "ANALYZE";
+    }
+
+    /// Makes the statistics of tables anew; of all, where none is named.
+    private void analyze(List<UtilityStatement.VacuumTarget> targets) {
+        Schema schema = transactions.schema();
+        if (targets.isEmpty()) {
+            for (TableDescriptor table : schema.tables()) {
+                analyze(table, Set.of());
+            }
+        }
+        for (UtilityStatement.VacuumTarget target : targets) {
+            if (session.requireRelation(target.table(), schema) instanceof TableDescriptor table) {
+                Set<Integer> columns = new TreeSet<>();
+                for (Name name : target.columns()) {
+                    columns.add(columnId(table, name));
+                }
+                analyze(table, columns);
+            } else {
+                session.notice(
+                        new Notice(
+                                "WARNING",
+                                "01000",
+                                "skipping \""
+                                        + target.table().last()
+                                        + "\" --- cannot analyze non-tables or special system tables",
+                                null,
+                                null));
+            }
+        }
+    }
+
+    /// What only this transaction knows, it has to look at and keep by itself.
+    private void analyze(TableDescriptor table, Set<Integer> columnIds) {
+        if (!session.principal().owns(Securable.of(table))
+                && !session.principal().owns(Securable.of(transactions.schema().database()))) {
+            session.warn(
+                    "01000",
+                    "skipping \""
+                            + table.name()
+                            + "\" --- only table or database owner can analyze it");
+            return;
+        }
+        if (Schema.isTemporary(table.schema()) || transactions.hasChanged(table)) {
+            runner.changeSchema(() -> {
+                statistics.analyzeWithin(table, columnIds, transactions.changes());
+                return table;
+            });
+        } else {
+            Transaction reader =
+                    transactions.hasSnapshot()
+                            ? transactions.forStatement(transactions.schema())
+                            : null;
+            statistics.analyze(table, columnIds, reader, transactions.publisher());
+        }
+    }
+
+    private static int columnId(TableDescriptor table, Name name) {
+        ColumnDescriptor column = table.column(name.text());
+        if (column == null) {
+            throw new QuorateException(
+                            ErrorCode.UNDEFINED_COLUMN,
+                            "column \""
+                                    + name.text()
+                                    + "\" of relation \""
+                                    + table.name()
+                                    + "\" does not exist")
+                    .withPosition(name.position());
+        }
+        return column.id();
+    }
+}
