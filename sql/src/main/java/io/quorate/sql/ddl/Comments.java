@@ -34,7 +34,7 @@ final class Comments {
 
     static void comment(ObjectStatement.CommentOn statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         CommentTarget target = target(statement, schema, session);
         String text = statement.comment();
         // PostgreSQL, too, takes an empty comment for none.

@@ -100,7 +100,7 @@ public final class DdlExecutor {
         SchemaTransaction changes = session.changes();
         // Nobody may go on deleting what the new table will refer to without looking there.
         changes.blockWrites(Relations.referencedTables(statement, session));
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         String schemaName = schemaFor(statement.name(), statement.persistence(), session);
         String name = statement.name().last();
         if (schema.isTaken(schemaName, name)) {
@@ -155,7 +155,7 @@ public final class DdlExecutor {
                                         .toList())
                         .replicas(replicas)
                         .checks(builder.buildChecks(table))
-                        .foreignKeys(builder.buildReferences(table, changes.open()))
+                        .foreignKeys(builder.buildReferences(table, changes.known()))
                         .build();
         changes.put(bound);
         copied.forEach(like -> like.copyComments(bound, changes));
@@ -434,7 +434,7 @@ public final class DdlExecutor {
 
     public void createSequence(ObjectStatement.CreateSequence statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         String schemaName = schemaFor(statement.name(), statement.persistence(), session);
         String name = statement.name().last();
         if (schema.isTaken(schemaName, name)) {
@@ -483,7 +483,7 @@ public final class DdlExecutor {
         SchemaTransaction changes = session.changes();
         changes.takeOverToDiscard(targets.values());
         for (TableDescriptor target : targets.values()) {
-            TableDescriptor table = changes.open().table(target.oid());
+            TableDescriptor table = changes.known().table(target.oid());
             if (table != null) {
                 changes.empty(table, meta.allocateIds(1));
                 if (statement.restartIdentity()) {

@@ -83,7 +83,7 @@ public final class DefinitionUpgrade {
         for (TypeDescriptor type : known.types()) {
             if (type instanceof DomainType old
                     && !bound(old).equals(old)
-                    && changes.open().type(old.oid()) instanceof DomainType domain) {
+                    && changes.known().type(old.oid()) instanceof DomainType domain) {
                 changes.put(bound(domain));
             }
         }
@@ -93,7 +93,7 @@ public final class DefinitionUpgrade {
         }
         for (ViewDescriptor old : known.views()) {
             if (bound(old.query(), old) != old.query()
-                    && changes.open().relation(old.oid()) instanceof ViewDescriptor view) {
+                    && changes.known().relation(old.oid()) instanceof ViewDescriptor view) {
                 changes.put(view.withQuery(bound(view.query(), view)));
             }
         }

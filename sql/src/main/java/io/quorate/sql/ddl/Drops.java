@@ -322,7 +322,7 @@ final class Drops {
         views.values().forEach(changes::remove);
         sequences.values().forEach(changes::remove);
         for (ColumnOf column : columns) {
-            TableDescriptor table = changes.open().table(column.table());
+            TableDescriptor table = changes.known().table(column.table());
             if (table != null && table.column(column.name()) != null) {
                 TableChanges.dropColumn(column.name(), table, session);
             }
@@ -395,12 +395,12 @@ final class Drops {
     }
 
     private void drop(TableDescriptor table) {
-        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
             if (sequence.ownerTable() == table.oid()) {
                 changes.remove(sequence);
             }
         }
-        TableDescriptor now = changes.open().table(table.oid());
+        TableDescriptor now = changes.known().table(table.oid());
         if (now != null) {
             changes.remove(now);
         }
@@ -476,7 +476,7 @@ final class Drops {
         changed.add(table);
         changes.takeOver(changed);
         keys.drop(changes);
-        TableDescriptor now = changes.open().table(table.oid());
+        TableDescriptor now = changes.known().table(table.oid());
         if (now != null) {
             changes.put(now.withoutIndex(index.oid()));
         }

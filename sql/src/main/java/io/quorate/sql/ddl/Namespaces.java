@@ -59,7 +59,7 @@ public final class Namespaces {
         String name = written.text();
         refuseReserved(name);
         SchemaTransaction changes = session.changes();
-        if (changes.open().hasNamespace(name)) {
+        if (changes.known().hasNamespace(name)) {
             String message = "schema \"" + name + "\" already exists";
             if (!statement.ifNotExists()) {
                 throw new QuorateException(ErrorCode.DUPLICATE_SCHEMA, message);
@@ -90,14 +90,14 @@ public final class Namespaces {
         }
         refuseReserved(to);
         changes.takeOver(tablesIn(from, known));
-        Schema locked = changes.open();
+        Schema locked = changes.known();
         DdlErrors.requireSchema(from, locked, 0);
         if (locked.hasNamespace(to)) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_SCHEMA, "schema \"" + to + "\" already exists");
         }
         changes.takeOver(tablesIn(from, locked));
-        for (TableDescriptor table : tablesIn(from, changes.open())) {
+        for (TableDescriptor table : tablesIn(from, changes.known())) {
             Partitioning parts = table.partitioning();
             changes.put(
                     table.change()
@@ -142,7 +142,7 @@ public final class Namespaces {
     private static void forgetInitialPublic(
             NamespaceDescriptor namespace, SchemaTransaction changes) {
         if (namespace.oid() == Schema.PUBLIC_OID) {
-            changes.put(changes.open().database().withoutInitialPublic());
+            changes.put(changes.known().database().withoutInitialPublic());
         }
     }
 
@@ -172,7 +172,7 @@ public final class Namespaces {
             case TableDescriptor table -> moveTable(table, to, session);
             case TablePart part -> Renames.renamePartition(part, to, part.name(), session);
             case ViewDescriptor view -> {
-                refuseTaken(changes.open(), to, view.name());
+                refuseTaken(changes.known(), to, view.name());
                 changes.put(Views.current(view, session).withName(to, view.name()));
             }
             case SystemView view ->
@@ -180,7 +180,7 @@ public final class Namespaces {
                             ErrorCode.INSUFFICIENT_PRIVILEGE,
                             "permission denied: \"" + view.name() + "\" is a system catalog");
         }
-        DdlErrors.requireSchema(to, changes.open(), schema.position());
+        DdlErrors.requireSchema(to, changes.known(), schema.position());
         return true;
     }
 
@@ -196,7 +196,7 @@ public final class Namespaces {
 
     private static boolean moveSequence(
             ObjectKind kind, QualifiedName name, Name schema, DdlSession session) {
-        Schema locked = session.changes().open();
+        Schema locked = session.changes().known();
         SequenceDescriptor sequence =
                 locked.findSequence(ObjectNames.schemaOf(name), name.last(), session.searchPath());
         if (sequence == null) {
@@ -220,7 +220,7 @@ public final class Namespaces {
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(found));
         TableDescriptor table = TableChanges.current(changes, found);
-        Schema locked = changes.open();
+        Schema locked = changes.known();
         refuseTaken(locked, to, table.name());
         table.indexes().forEach(index -> refuseTaken(locked, to, index.name()));
         for (SequenceDescriptor sequence : locked.sequences()) {

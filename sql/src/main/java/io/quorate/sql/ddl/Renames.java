@@ -89,13 +89,13 @@ final class Renames {
         refuseTaken(changes.known(), found.schema(), to);
 
         changes.takeOver(List.of(found));
-        refuseTaken(changes.open(), found.schema(), to);
+        refuseTaken(changes.known(), found.schema(), to);
         changes.put(TableChanges.current(changes, found).withName(to));
     }
 
     private static void renameView(ViewDescriptor view, String to, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        refuseTaken(changes.open(), view.schema(), to);
+        refuseTaken(changes.known(), view.schema(), to);
 
         changes.put(Views.current(view, session).withName(view.schema(), to));
     }
@@ -110,14 +110,14 @@ final class Renames {
     }
 
     private static void renameSequence(SequenceDescriptor found, String to, DdlSession session) {
-        refuseTaken(session.changes().open(), found.schema(), to);
+        refuseTaken(session.changes().known(), found.schema(), to);
         session.changes().put(current(found, session).withName(to));
     }
 
     static void renamePartition(TablePart part, String schema, String name, DdlSession session) {
         SchemaTransaction changes = session.changes();
         changes.takeOver(List.of(part.table()));
-        refuseTaken(changes.open(), schema, name);
+        refuseTaken(changes.known(), schema, name);
         TableDescriptor table = TableChanges.current(changes, part.table());
         changes.put(
                 table.withPartitioning(
@@ -129,7 +129,7 @@ final class Renames {
     }
 
     private static SequenceDescriptor current(SequenceDescriptor found, DdlSession session) {
-        SequenceDescriptor sequence = session.changes().open().sequence(found.oid());
+        SequenceDescriptor sequence = session.changes().known().sequence(found.oid());
         if (sequence == null) {
             throw dropped(found.name());
         }

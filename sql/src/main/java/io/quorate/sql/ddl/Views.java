@@ -37,7 +37,7 @@ final class Views {
     void create(CreateView statement, String place, DdlSession session) {
         checkOptions(statement);
         SchemaTransaction changes = session.changes();
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         String name = statement.name().last();
         BoundView bound = session.definitions().view(statement.query());
         List<ViewColumn> columns = columns(statement, bound.columns());
@@ -87,7 +87,7 @@ final class Views {
 
     /// The view as it is once no other transaction can change the schema.
     static ViewDescriptor current(ViewDescriptor found, DdlSession session) {
-        if (session.changes().open().relation(found.oid()) instanceof ViewDescriptor view) {
+        if (session.changes().known().relation(found.oid()) instanceof ViewDescriptor view) {
             return view;
         }
         throw Renames.dropped(found.name());

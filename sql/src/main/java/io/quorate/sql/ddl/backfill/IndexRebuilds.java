@@ -63,13 +63,13 @@ public final class IndexRebuilds {
     }
 
     private static TableDescriptor current(TableDescriptor found, DdlSession session) {
-        TableDescriptor table = session.changes().open().table(found.oid());
+        TableDescriptor table = session.changes().known().table(found.oid());
         if (table == null) {
             throw dropped(found.name());
         }
         // Deferred checks, also those of referencing tables, would look into the old storage.
         session.refusePending(table, "REINDEX");
-        for (Schema.Reference reference : session.changes().open().referencesTo(table)) {
+        for (Schema.Reference reference : session.changes().known().referencesTo(table)) {
             session.refusePending(reference.table(), "REINDEX a table referenced by");
         }
         return table;

@@ -67,7 +67,7 @@ public final class Databases {
             awaitUnused(template, "source database", false);
         }
 
-        Catalog catalog = changes.openCatalog();
+        Catalog catalog = changes.catalog();
         refuseTaken(name, catalog);
         template = template(options.template(), catalog);
         TemplateCopy copy = new TemplateCopy(catalog.schema(template.oid()), meta);
@@ -106,7 +106,7 @@ public final class Databases {
                     ErrorCode.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
         }
         awaitUnused(database, "database", false);
-        refuseTaken(to, session.changes().openCatalog());
+        refuseTaken(to, session.changes().catalog());
         session.changes().put(open(from).withName(to));
     }
 
@@ -132,7 +132,7 @@ public final class Databases {
 
     /// The database of that name, to be changed.
     public DatabaseDescriptor open(String name) {
-        return session.changes().openCatalog().requireDatabase(name);
+        return session.changes().catalog().requireDatabase(name);
     }
 
     private boolean isCurrent(DatabaseDescriptor database) {

@@ -23,7 +23,7 @@ public final class Extensions {
     public static void create(ObjectStatement.CreateExtension statement, DdlSession session) {
         String name = statement.name().text();
         SchemaTransaction changes = session.changes();
-        if (changes.open().database().extension(name) != null) {
+        if (changes.known().database().extension(name) != null) {
             String message = "extension \"" + name + "\" already exists";
             if (!statement.ifNotExists()) {
                 throw new QuorateException(ErrorCode.DUPLICATE_OBJECT, message);
@@ -58,8 +58,8 @@ public final class Extensions {
                                 name,
                                 namespaceOid(
                                         namespace == null ? session.creationSchema() : namespace,
-                                        changes.open()));
-        DatabaseDescriptor database = changes.open().database();
+                                        changes.known()));
+        DatabaseDescriptor database = changes.known().database();
         changes.put(
                 database.withExtensions(
                         Stream.concat(database.extensions().stream(), Stream.of(extension))
@@ -104,7 +104,7 @@ public final class Extensions {
     /// Removes one whose dependents are gone.
     public static void remove(Extension extension, SchemaTransaction changes) {
         changes.comment(new CommentTarget(CommentTarget.EXTENSION, extension.oid(), 0), null);
-        DatabaseDescriptor database = changes.open().database();
+        DatabaseDescriptor database = changes.known().database();
         changes.put(
                 database.withExtensions(
                         database.extensions().stream()

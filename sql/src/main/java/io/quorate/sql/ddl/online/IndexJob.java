@@ -14,10 +14,9 @@ import io.quorate.sql.lock.SessionLocks;
 import io.quorate.sql.lock.SessionLocks.Scope;
 import io.quorate.sql.lock.model.LockTag;
 import io.quorate.sql.lock.model.TableLockMode;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -192,8 +191,7 @@ final class IndexJob {
         }
         @Nullable Object[] row =
                 session.firstRow(
-                        "SELECT count(*) FROM "
-                                + Identifiers.quote(List.of(table.schema(), table.name())));
+                        Statements.countRows(Statements.name(table.schema(), table.name())));
         return row != null && row[0] instanceof Long count ? count : 0;
     }
 

@@ -39,7 +39,7 @@ public final class UserTypes {
     public void createEnum(
             ObjectStatement.CreateEnum statement, String schemaName, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        String name = free(statement.name(), schemaName, changes.open());
+        String name = free(statement.name(), schemaName, changes.known());
         Set<String> texts = new TreeSet<>();
         List<Label> labels = new ArrayList<>();
         for (String text : statement.labels()) {
@@ -59,7 +59,7 @@ public final class UserTypes {
     public void createComposite(
             ObjectStatement.CreateComposite statement, String schemaName, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
         List<SqlType.Field> fields = new ArrayList<>();
         for (TableExpression.ColumnType attribute : statement.attributes()) {
@@ -114,7 +114,7 @@ public final class UserTypes {
 
     public void addValue(ObjectStatement.AddEnumValue statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        EnumType type = enumType(statement.type(), changes.open(), session);
+        EnumType type = enumType(statement.type(), changes.known(), session);
         String text = statement.label();
         checkLabel(text);
         if (type.label(text) != null) {
@@ -190,7 +190,7 @@ public final class UserTypes {
 
     public void renameValue(ObjectStatement.RenameEnumValue statement, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        EnumType type = enumType(statement.type(), changes.open(), session);
+        EnumType type = enumType(statement.type(), changes.known(), session);
         checkLabel(statement.to());
         Label label = labelOf(type, statement.from());
         if (type.label(statement.to()) != null) {
@@ -230,7 +230,7 @@ public final class UserTypes {
     public void createDomain(
             ObjectStatement.CreateDomain statement, String schemaName, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         String name = free(statement.name(), schemaName, schema);
         if (statement.collation() != null) {
             throw DdlErrors.unsupported("COLLATE on a domain", statement.position());

@@ -48,7 +48,7 @@ final class DefaultPrivileges {
             session.principal().requireMemberOf(Roles.resolve(name, session));
             for (long namespace : namespaces) {
                 RoleDescriptor role = Roles.changeable(name, session);
-                Schema schema = session.changes().open();
+                Schema schema = session.changes().known();
                 DefaultRights old = find(role, schema, namespace, kind);
                 List<Grant> usual = namespace == 0 ? Acls.usual(kind, role.oid()) : List.of();
                 AclEditor acl =

@@ -102,7 +102,7 @@ final class GrantTargets {
     }
 
     static List<Securable> objects(GrantRights statement, DdlSession session) {
-        Schema schema = session.changes().open();
+        Schema schema = session.changes().known();
         List<Securable> objects = new ArrayList<>();
         for (QualifiedName name : statement.objects()) {
             if (!statement.allInSchema()) {
@@ -125,7 +125,7 @@ final class GrantTargets {
 
     /// @param kind TABLE takes any relation or sequence
     static Securable object(ObjectKind kind, QualifiedName name, DdlSession session) {
-        Schema schema = session.changes().open();
+        Schema schema = session.changes().known();
         Securable object =
                 switch (kind) {
                     case TABLE, VIEW, MATERIALIZED_VIEW, SEQUENCE -> relation(kind, name, session);
@@ -155,7 +155,7 @@ final class GrantTargets {
     }
 
     private static Securable relation(ObjectKind kind, QualifiedName name, DdlSession session) {
-        Schema schema = session.changes().open();
+        Schema schema = session.changes().known();
         String namespace = ObjectNames.schemaOf(name);
         Relation relation = schema.find(namespace, name.last(), session.searchPath());
         if (relation instanceof SystemView) {

@@ -33,7 +33,7 @@ final class Grants {
         SchemaTransaction changes = session.changes();
         List<Long> grantees = GrantTargets.grantees(statement, session);
         for (Securable object : GrantTargets.objects(statement, session)) {
-            Schema schema = changes.open();
+            Schema schema = changes.known();
             long owner = Acls.owner(schema, object.oid());
             List<Grant> before = Acls.grants(schema, object);
             AclEditor acl = new AclEditor(before, owner, schema);
@@ -95,7 +95,7 @@ final class Grants {
     private long grantor(Securable object, int column, Set<Right> wanted, AclEditor acl) {
         Principal actor = session.principal();
         if (actor.owns(object)) {
-            return Acls.owner(session.changes().open(), object.oid());
+            return Acls.owner(session.changes().known(), object.oid());
         }
         long best = actor.oid();
         long most = 0;
@@ -110,7 +110,7 @@ final class Grants {
     }
 
     private void warn(boolean isNone, Securable object, int column) {
-        Relation relation = column == 0 ? null : session.changes().open().relation(object.oid());
+        Relation relation = column == 0 ? null : session.changes().known().relation(object.oid());
         session.warn(
                 statement.revoke() ? "01006" : "01007",
                 "%s privileges %s for %s\"%s\""

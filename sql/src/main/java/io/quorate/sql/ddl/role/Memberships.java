@@ -39,7 +39,7 @@ final class Memberships {
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "role \"" + group.name() + "\" cannot have explicit members");
         }
-        if (RoleDirectory.groups(session.changes().open(), group.oid(), false)
+        if (RoleDirectory.groups(session.changes().known(), group.oid(), false)
                 .contains(member.oid())) {
             throw new QuorateException(
                     ErrorCode.INVALID_GRANT_OPERATION, relation(group, "is a", member));
@@ -54,7 +54,7 @@ final class Memberships {
 
     /// Ends all memberships in a role.
     static void dissolve(RoleDescriptor group, SchemaTransaction changes) {
-        for (RoleDescriptor member : List.copyOf(changes.open().roles())) {
+        for (RoleDescriptor member : List.copyOf(changes.known().roles())) {
             if (isDirectMember(member, group)) {
                 replace(member, group.oid(), null, changes);
             }

@@ -112,7 +112,7 @@ public final class Ownership {
 
     /// The new owner takes the old one's place in the grants. A table's sequences go with it.
     private static void move(long object, long to, SchemaTransaction changes) {
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         for (SequenceDescriptor sequence : schema.sequences()) {
             if (sequence.ownerTable() == object && !Schema.isTemporary(sequence.schema())) {
                 move(sequence.oid(), to, changes);
@@ -169,8 +169,8 @@ public final class Ownership {
                 revokeAll(role.oid(), session);
                 continue;
             }
-            for (Securable object : ownedBy(role, session.changes().open())) {
-                new StatementPrivileges(session.changes().open(), session.searchPath(), actor)
+            for (Securable object : ownedBy(role, session.changes().known())) {
+                new StatementPrivileges(session.changes().known(), session.searchPath(), actor)
                         .changeOwner(object, heir);
                 move(object.oid(), heir.oid(), session.changes());
             }
@@ -189,7 +189,7 @@ public final class Ownership {
             Consumer<ObjectStatement.Drop> drop,
             DdlSession session) {
         for (String noun : DROP_ORDER) {
-            Schema schema = session.changes().open();
+            Schema schema = session.changes().known();
             List<Securable> objects =
                     ownedBy(role, schema).stream()
                             .filter(object -> object.noun().equals(noun))
@@ -225,7 +225,7 @@ public final class Ownership {
 
     private static void revokeAll(long role, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        Schema schema = changes.open();
+        Schema schema = changes.known();
         for (Securable object : Securable.all(schema)) {
             List<Grant> grants = Acls.explicit(schema, object.oid());
             long owner = Acls.owner(schema, object.oid());
@@ -272,7 +272,7 @@ public final class Ownership {
 
     /// What keeps a role from being dropped, a line for each; objects of other databases are only counted.
     static List<String> dependents(long role, DdlSession session) {
-        Schema current = session.changes().open();
+        Schema current = session.changes().known();
         List<String> lines = new ArrayList<>(dependentsIn(current, role, true, session));
         for (Schema other : current.catalog().schemas()) {
             int count =

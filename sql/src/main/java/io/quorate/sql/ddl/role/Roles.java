@@ -34,7 +34,7 @@ public final class Roles {
     public static String run(
             RoleStatement statement, Consumer<ObjectStatement.Drop> drop, DdlSession session) {
         // What the role may do is read after the wait for other changes.
-        session.changes().open();
+        session.changes().known();
         return switch (statement) {
             case RoleStatement.CreateRole create -> {
                 create(create, session);
@@ -92,13 +92,17 @@ public final class Roles {
         long scope =
                 database == null
                         ? 0
-                        : session.changes().open().catalog().requireDatabase(database.text()).oid();
+                        : session.changes()
+                                .known()
+                                .catalog()
+                                .requireDatabase(database.text())
+                                .oid();
         session.changes().put(role.withSettings(scope, change.apply(role.settingsIn(scope))));
     }
 
     /// Throws UNDEFINED_OBJECT if there is no such role.
     public static RoleDescriptor resolve(Name name, DdlSession session) {
-        return RoleDirectory.resolve(name, session.changes().open(), session.principal());
+        return RoleDirectory.resolve(name, session.changes().known(), session.principal());
     }
 
     /// As [#resolve]; the predefined roles are refused.
@@ -193,7 +197,7 @@ public final class Roles {
         Principal actor = session.principal();
         require(actor.has(Attribute.CREATEROLE), "permission denied to drop role");
         for (Name name : statement.names()) {
-            if (statement.ifExists() && RoleDirectory.find(changes.open(), name.text()) == null) {
+            if (statement.ifExists() && RoleDirectory.find(changes.known(), name.text()) == null) {
                 session.notice("00000", "role \"" + name.text() + "\" does not exist, skipping");
                 continue;
             }
@@ -238,7 +242,7 @@ public final class Roles {
         if (name.startsWith("pg_") || RESERVED.contains(name)) {
             throw reserved(name);
         }
-        if (RoleDirectory.find(session.changes().open(), name) != null) {
+        if (RoleDirectory.find(session.changes().known(), name) != null) {
             throw new QuorateException(
                     ErrorCode.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");
         }

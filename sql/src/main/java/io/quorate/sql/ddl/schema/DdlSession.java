@@ -14,7 +14,9 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
@@ -83,10 +85,10 @@ public interface DdlSession {
     Consumer<@Nullable Object[]> hiddenColumns(TableDescriptor table);
 
     /// The first row of a query against the schema as changed so far; null where there is none.
-    @Nullable Object @Nullable [] firstRow(String sql);
+    @Nullable Object @Nullable [] firstRow(Query query);
 
     /// Carries out INSERT, UPDATE or DELETE against the schema as changed so far.
-    void change(String sql);
+    void change(DataStatement statement);
 
     /// Begins a stored query over the schema as changed so far.
     Execution run(StoredQuery query);

@@ -128,16 +128,6 @@ public final class SchemaTransaction {
         return temporary.over(catalog());
     }
 
-    /// The same as [#known].
-    public Schema open() {
-        return known();
-    }
-
-    /// The same as [#catalog].
-    public Catalog openCatalog() {
-        return catalog();
-    }
-
     /// All databases as changed so far. During a DDL statement, others' changes do not show.
     public Catalog catalog() {
         if (!isInStatement) {

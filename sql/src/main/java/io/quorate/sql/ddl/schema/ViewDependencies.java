@@ -45,7 +45,7 @@ public final class ViewDependencies {
     /// and detaching partitions changes oids and column numbers.
     public static void redirect(Relation from, Relation to, DdlSession session) {
         SchemaTransaction changes = session.changes();
-        for (Derived reader : readersOf(from.oid(), 0, changes.open())) {
+        for (Derived reader : readersOf(from.oid(), 0, changes.known())) {
             StoredQuery query = Sources.redirected(reader.query(), from, to);
             if (reader.relation() instanceof ViewDescriptor view) {
                 changes.put(view.withQuery(query));

@@ -14,7 +14,9 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.ast.Expressions;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statements;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,13 +74,11 @@ final class ColumnChanges {
         if (column.notNull()) {
             return;
         }
-        String sql =
-                "SELECT 1 FROM "
-                        + Identifiers.quote(List.of(table.schema(), table.name()))
-                        + " WHERE "
-                        + Identifiers.quote(column.name())
-                        + " IS NULL LIMIT 1";
-        if (!isProvedNotNull(column, table) && session.firstRow(sql) != null) {
+        Query nulls =
+                Statements.anyRow(
+                        Statements.name(table.schema(), table.name()),
+                        Expressions.isNull(Expressions.column(column.name())));
+        if (!isProvedNotNull(column, table) && session.firstRow(nulls) != null) {
             throw RowConversion.hasNull(table, column);
         }
         replace(table, column, column.withNotNull(true), session);

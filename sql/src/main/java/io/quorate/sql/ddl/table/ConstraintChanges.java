@@ -12,9 +12,12 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
 import io.quorate.sql.exec.RowConversion;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Constraint;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.ast.Expressions;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statements;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -74,7 +77,7 @@ public final class ConstraintChanges {
         changes.blockWrites(List.of(found, target));
         TableDescriptor table = TableChanges.current(changes, found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
-        for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.open())) {
+        for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.known())) {
             if (!written.notValid()) {
                 ForeignKeys.validate(key, table, TableChanges.current(changes, target), session);
             }
@@ -153,13 +156,11 @@ public final class ConstraintChanges {
     }
 
     private static void validate(CheckDescriptor check, TableDescriptor table, DdlSession session) {
-        String sql =
-                "SELECT 1 FROM "
-                        + Identifiers.quote(List.of(table.schema(), table.name()))
-                        + " WHERE NOT ("
-                        + check.expressionSql()
-                        + ") LIMIT 1";
-        if (session.firstRow(sql) != null) {
+        Query violations =
+                Statements.anyRow(
+                        Statements.name(table.schema(), table.name()),
+                        Expressions.not(Parser.parseExpression(check.expressionSql())));
+        if (session.firstRow(violations) != null) {
             throw RowConversion.isViolated(table, check.name());
         }
     }

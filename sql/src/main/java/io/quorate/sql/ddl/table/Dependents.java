@@ -197,9 +197,9 @@ public final class Dependents {
 
     /// Drops them. The tables are to be taken over before.
     public void drop(SchemaTransaction changes) {
-        requireComplete(changes.open());
+        requireComplete(changes.known());
         for (Schema.Reference reference : references) {
-            TableDescriptor table = changes.open().table(reference.table().oid());
+            TableDescriptor table = changes.known().table(reference.table().oid());
             if (table != null) {
                 List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
                 keys.removeIf(key -> key.oid() == reference.key().oid());

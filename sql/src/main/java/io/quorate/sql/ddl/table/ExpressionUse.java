@@ -95,7 +95,7 @@ public record ExpressionUse(
                         check.expressionSql(),
                         List.of(),
                         () -> {
-                            DomainType now = session.changes().open().domain(domain.oid());
+                            DomainType now = session.changes().known().domain(domain.oid());
                             if (now != null) {
                                 session.changes().put(now.withChecks(without(now.checks(), check)));
                             }
@@ -121,7 +121,7 @@ public record ExpressionUse(
         }
 
         private void dropExpression(TableDescriptor table, ColumnDescriptor column) {
-            TableDescriptor now = session.changes().open().table(table.oid());
+            TableDescriptor now = session.changes().known().table(table.oid());
             if (now == null || now.positionOf(column.id()) < 0) {
                 return;
             }
@@ -134,7 +134,7 @@ public record ExpressionUse(
         }
 
         private void change(TableDescriptor table, UnaryOperator<TableDescriptor> change) {
-            TableDescriptor now = session.changes().open().table(table.oid());
+            TableDescriptor now = session.changes().known().table(table.oid());
             if (now != null) {
                 session.changes().put(change.apply(now));
             }

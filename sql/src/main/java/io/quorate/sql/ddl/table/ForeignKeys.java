@@ -18,9 +18,12 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Constraint.ActionKind;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Expressions;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.type.CastContext;
 import io.quorate.sql.type.cast.Casts;
 import io.quorate.sql.type.encoding.TypeText;
@@ -330,42 +333,36 @@ final class ForeignKeys {
     }
 
     /// The query for a row that breaks the constraint.
-    private static String orphans(
+    private static Query orphans(
             ForeignKeyDescriptor key, TableDescriptor table, TableDescriptor referenced) {
-        List<String> columns = new ArrayList<>();
-        List<String> matches = new ArrayList<>();
-        List<String> present = new ArrayList<>();
-        List<String> absent = new ArrayList<>();
-        String found = "";
-        for (int i = 0; i < key.columnIds().size(); i++) {
-            String column = "c." + nameOf(table, key.columnIds().get(i));
-            found = "p." + nameOf(referenced, key.referencedColumnIds().get(i));
-            columns.add(column);
-            matches.add(column + " = " + found);
-            present.add(column + " IS NOT NULL");
-            absent.add(column + " IS NULL");
+        List<Expression> columns = columns("c", table, key.columnIds());
+        List<Expression> targets = columns("p", referenced, key.referencedColumnIds());
+        List<Expression> matches = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            matches.add(Expressions.binary(columns.get(i), "=", targets.get(i)));
         }
-        String orphaned = "(" + String.join(" AND ", present) + " AND " + found + " IS NULL)";
-        String mixed =
-                "(("
-                        + String.join(" OR ", present)
-                        + ") AND ("
-                        + String.join(" OR ", absent)
-                        + "))";
-        return "SELECT "
-                + String.join(", ", columns)
-                + " FROM "
-                + Identifiers.quote(List.of(table.schema(), table.name()))
-                + " c LEFT JOIN "
-                + Identifiers.quote(List.of(referenced.schema(), referenced.name()))
-                + " p ON "
-                + String.join(" AND ", matches)
-                + " WHERE "
-                + (key.full() ? orphaned + " OR " + mixed : orphaned)
-                + " LIMIT 1";
+        List<Expression> present = columns.stream().map(Expressions::isNotNull).toList();
+        List<Expression> absent = columns.stream().map(Expressions::isNull).toList();
+        Expression orphaned =
+                Expressions.and(
+                        List.of(Expressions.and(present), Expressions.isNull(targets.getLast())));
+        Expression partlyNull =
+                Expressions.and(List.of(Expressions.or(present), Expressions.or(absent)));
+        return Statements.anyRow(
+                columns,
+                Statements.leftJoin(
+                        Statements.table(Statements.name(table.schema(), table.name()), "c"),
+                        Statements.table(
+                                Statements.name(referenced.schema(), referenced.name()), "p"),
+                        Expressions.and(matches)),
+                key.full() ? Expressions.or(List.of(orphaned, partlyNull)) : orphaned);
     }
 
-    private static String nameOf(TableDescriptor table, int columnId) {
-        return Identifiers.quote(table.columns().get(table.positionOf(columnId)).name());
+    private static List<Expression> columns(
+            String alias, TableDescriptor table, List<Integer> columnIds) {
+        return columnIds.stream()
+                .map(id ->
+                        Expressions.column(alias, table.columns().get(table.positionOf(id)).name()))
+                .toList();
     }
 }

@@ -45,7 +45,7 @@ final class IdentityChanges {
         if (column.identity() == Identity.NONE) {
             throw wrong(column, found, "is not an identity column");
         }
-        for (SequenceDescriptor sequence : List.copyOf(session.changes().open().sequences())) {
+        for (SequenceDescriptor sequence : List.copyOf(session.changes().known().sequences())) {
             if (!set.options().isEmpty()
                     && sequence.ownerTable() == found.oid()
                     && sequence.ownerColumn() == column.id()) {
@@ -73,7 +73,7 @@ final class IdentityChanges {
         dependents.going(found, column.name());
         dependents.addUsersOfSequences(found, column.id());
         dependents.judge("the identity of column " + column.name(), false);
-        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
             if (sequence.ownerTable() == found.oid() && sequence.ownerColumn() == column.id()) {
                 changes.remove(sequence);
             }

@@ -17,9 +17,9 @@ import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.SortItem;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableStatement.CreateIndex;
 import io.quorate.sql.parse.ast.TableStatement.IndexElement;
-import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.type.SqlType;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class IndexChanges {
         String name =
                 written != null
                         ? written.text()
-                        : new ObjectNames(changes.open())
+                        : new ObjectNames(changes.known())
                                 .choose(
                                         table.schema(),
                                         table.name(),
@@ -186,20 +186,12 @@ public final class IndexChanges {
             TableDescriptor table, IndexDescriptor index, DdlSession session) {
         List<String> names = new ArrayList<>();
         for (int position : table.positionsOf(index)) {
-            names.add(Identifiers.quote(table.columns().get(position).name()));
+            names.add(table.columns().get(position).name());
         }
-        String columns = String.join(", ", names);
-        String sql =
-                "SELECT "
-                        + columns
-                        + " FROM "
-                        + Identifiers.quote(List.of(table.schema(), table.name()))
-                        + " WHERE "
-                        + String.join(" IS NOT NULL AND ", names)
-                        + " IS NOT NULL GROUP BY "
-                        + columns
-                        + " HAVING count(*) > 1 LIMIT 1";
-        @Nullable Object[] values = session.firstRow(sql);
+        @Nullable Object[] values =
+                session.firstRow(
+                        Statements.anyDuplicate(
+                                Statements.name(table.schema(), table.name()), names));
         if (values != null) {
             @Nullable Object[] row = new Object[table.columns().size()];
             int next = 0;
@@ -305,7 +297,7 @@ public final class IndexChanges {
     }
 
     private static TableDescriptor current(SchemaTransaction changes, TableDescriptor found) {
-        TableDescriptor table = changes.open().table(found.oid());
+        TableDescriptor table = changes.known().table(found.oid());
         if (table == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE, "relation \"" + found.name() + "\" does not exist");

@@ -26,12 +26,14 @@ import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.AlterAction;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Expressions;
 import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.CreateTable;
 import io.quorate.sql.parse.ast.TableStatement.OnCommit;
-import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -129,8 +130,8 @@ public final class PartitionChanges {
         changes.takeOver(List.of(parent.table(), old));
         changes.put(rules.withSerialDefaults(TableChanges.current(changes, parent.table())));
         Parted now = parted(name, session);
-        String fits = now.condition() + now.parts().conditionOf(bound);
-        if (session.firstRow("SELECT 1 FROM " + named(old) + " WHERE NOT (" + fits + ")") != null) {
+        Expression fits = Parser.parseExpression(now.condition() + now.parts().conditionOf(bound));
+        if (session.firstRow(Statements.anyRow(named(old), Expressions.not(fits))) != null) {
             throw new QuorateException(
                     ErrorCode.CHECK_VIOLATION,
                     "partition constraint of relation \""
@@ -163,7 +164,7 @@ public final class PartitionChanges {
         rebuildKeysOfDefault(grown, now.oid(), session);
         changes.temporary().setOnCommit(oid, changes.temporary().onCommit(old.oid()));
         changes.temporary().wrote(grown);
-        session.change(insertionInto(grown) + "SELECT " + columns(grown) + " FROM " + named(aside));
+        session.change(Statements.copyRows(named(aside), named(grown), columns(grown)));
         ViewDependencies.redirect(
                 old, Check.present(changes.known().relation(oid), "it was attached"), session);
         changes.remove(aside);
@@ -205,15 +206,11 @@ public final class PartitionChanges {
         ViewDependencies.redirect(part, own, session);
         ViewDependencies.redirectPartitions(part.table(), own, session);
         session.change(
-                "WITH gone AS (DELETE FROM "
-                        + named(table)
-                        + " WHERE "
-                        + part.condition()
-                        + " RETURNING "
-                        + columns(own)
-                        + ") "
-                        + insertionInto(own)
-                        + "SELECT * FROM gone");
+                Statements.moveRows(
+                        named(table),
+                        Parser.parseExpression(part.condition()),
+                        named(own),
+                        columns(own)));
         changes.put(
                 TableChanges.current(changes, own)
                         .withChecks(own.checks())
@@ -308,7 +305,7 @@ public final class PartitionChanges {
     public void drop(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         TableDescriptor table = without(part, session);
-        session.change("DELETE FROM " + named(table) + " WHERE " + part.condition());
+        session.change(Statements.delete(named(table), Parser.parseExpression(part.condition())));
         rebuildKeysOfDefault(table, part.parent(), session);
     }
 
@@ -343,7 +340,7 @@ public final class PartitionChanges {
     public void truncate(TablePart part, DdlSession session) {
         refuseReferred(part, session);
         session.changes().takeOver(List.of(part.table()));
-        session.change("DELETE FROM " + named(part));
+        session.change(Statements.delete(named(part), null));
     }
 
     /// 0A000 for a unique index that does not tell in which partition a row is, as each of them would have
@@ -438,11 +435,10 @@ public final class PartitionChanges {
         if (rest == null || bound instanceof Bound.Default) {
             return;
         }
-        String moved =
-                "SELECT 1 FROM "
-                        + named(rest.schema(), rest.name())
-                        + " WHERE "
-                        + parent.parts().conditionOf(bound);
+        Query moved =
+                Statements.anyRow(
+                        Statements.name(rest.schema(), rest.name()),
+                        Parser.parseExpression(parent.parts().conditionOf(bound)));
         if (session.firstRow(moved) != null) {
             throw new QuorateException(
                     ErrorCode.CHECK_VIOLATION,
@@ -533,22 +529,14 @@ public final class PartitionChanges {
                         : all.changed(parent, parts -> parts.withPartitions(partitions)));
     }
 
-    private static String insertionInto(TableDescriptor table) {
-        return "INSERT INTO " + named(table) + " (" + columns(table) + ") OVERRIDING SYSTEM VALUE ";
-    }
-
-    private static String columns(TableDescriptor table) {
+    private static List<String> columns(TableDescriptor table) {
         return table.visibleColumns().stream()
                 .filter(column -> !column.isGenerated())
-                .map(column -> Identifiers.quote(column.name()))
-                .collect(Collectors.joining(", "));
+                .map(ColumnDescriptor::name)
+                .toList();
     }
 
-    private static String named(Relation relation) {
-        return named(relation.schema(), relation.name());
-    }
-
-    private static String named(String schema, String name) {
-        return Identifiers.quote(List.of(schema, name));
+    private static QualifiedName named(Relation relation) {
+        return Statements.name(relation.schema(), relation.name());
     }
 }

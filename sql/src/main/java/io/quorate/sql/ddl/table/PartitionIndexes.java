@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.PartitionIndex;
@@ -20,17 +21,18 @@ import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Expressions;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.print.AstPrinter;
-import io.quorate.sql.parse.print.Identifiers;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +97,7 @@ public final class PartitionIndexes {
             return null;
         }
         if (statement.name() == null) {
-            Schema schema = changes.open();
+            Schema schema = changes.known();
             List<String> columns =
                     table.columnsOf(index).stream().map(ColumnDescriptor::name).toList();
             IndexDescriptor named =
@@ -153,16 +155,15 @@ public final class PartitionIndexes {
                     "a deferrable key, or a primary key over nullable columns, on a single partition",
                     key.position());
         }
-        String sql =
-                "CREATE UNIQUE INDEX "
-                        + (key.name() == null ? "" : Identifiers.quote(key.name().text()))
-                        + " ON "
-                        + Identifiers.quote(List.of(part.schema(), part.name()))
-                        + list(key.columns())
-                        + (key.include().isEmpty() ? "" : " INCLUDE" + list(key.include()));
         StorageHints.accept(key.storage(), key.tablespace(), session);
         create(
-                (TableStatement.CreateIndex) Parser.parseStatement(sql),
+                Statements.createIndex(
+                        true,
+                        key.name() == null ? null : key.name().text(),
+                        Statements.name(part.schema(), part.name()),
+                        elements(key.columns()),
+                        elements(key.include()),
+                        null),
                 part,
                 false,
                 key.primary()
@@ -238,46 +239,50 @@ public final class PartitionIndexes {
                     of,
                     "Drop the constraint, or add it to the partitioned table first.");
         }
-        List<String> columns = of.columnsOf(index).stream().map(PartitionIndexes::written).toList();
-        int keys = index.columnIds().size();
-        String sql =
-                "CREATE %sINDEX %s ON %s (%s)"
-                        .formatted(
-                                index.unique() ? "UNIQUE " : "",
-                                Identifiers.quote(index.name()),
-                                Identifiers.quote(List.of(part.schema(), part.name())),
-                                IntStream.range(0, keys)
-                                        .mapToObj(i -> columns.get(i) + index.orders().get(i).sql())
-                                        .collect(Collectors.joining(", ")));
-        if (keys < columns.size()) {
-            sql += " INCLUDE (" + String.join(", ", columns.subList(keys, columns.size())) + ")";
+        List<Expression> values =
+                of.columnsOf(index).stream().map(PartitionIndexes::valueOf).toList();
+        List<TableStatement.IndexElement> keys = new ArrayList<>();
+        for (int i = 0; i < index.columnIds().size(); i++) {
+            ColumnOrder order = index.orders().get(i);
+            keys.add(
+                    Statements.indexElement(values.get(i), order.descending(), order.nullsFirst()));
         }
-        if (index.isPartial()) {
-            sql += " WHERE " + written(of.columns().get(of.positionOf(index.predicateId())));
-        }
+        List<TableStatement.IndexElement> include =
+                values.stream().skip(keys.size()).map(Statements::indexElement).toList();
+        Expression predicate =
+                index.isPartial()
+                        ? valueOf(of.columns().get(of.positionOf(index.predicateId())))
+                        : null;
         create(
-                (TableStatement.CreateIndex) Parser.parseStatement(sql),
+                Statements.createIndex(
+                        index.unique(),
+                        index.name(),
+                        Statements.name(part.schema(), part.name()),
+                        keys,
+                        include,
+                        predicate),
                 part,
                 false,
                 constraintOf(index));
     }
 
-    private static String written(ColumnDescriptor column) {
+    private static Expression valueOf(ColumnDescriptor column) {
         return column.isHidden()
-                ? "(" + column.defaultSql() + ")"
-                : Identifiers.quote(column.name());
+                ? Parser.parseExpression(
+                        Check.present(column.defaultSql(), "an indexed hidden column is computed"))
+                : Expressions.column(column.name());
     }
 
-    private static String list(List<Name> columns) {
+    private static List<TableStatement.IndexElement> elements(List<Name> columns) {
         return columns.stream()
-                .map(name -> Identifiers.quote(name.text()))
-                .collect(Collectors.joining(", ", " (", ")"));
+                .map(name -> Statements.indexElement(Expressions.column(name.text())))
+                .toList();
     }
 
     /// A constraint that the partition inherits needs no second index: it takes the name.
     private boolean nameInherited(Constraint.Key key, TablePart part) {
         ListedTable listed =
-                ListedTable.all(session.changes().open()).stream()
+                ListedTable.all(session.changes().known()).stream()
                         .filter(each -> each.table().oid() == part.oid())
                         .findAny()
                         .orElseThrow(SchemaPin::schemaChanged);
@@ -297,7 +302,7 @@ public final class PartitionIndexes {
                             .toList()
                             .equals(columns)) {
                 String name =
-                        new ObjectNames(session.changes().open())
+                        new ObjectNames(session.changes().known())
                                 .take(part.schema(), key.name().text());
                 session.changes()
                         .put(

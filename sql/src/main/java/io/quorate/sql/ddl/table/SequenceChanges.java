@@ -26,7 +26,7 @@ public final class SequenceChanges {
 
     public void alter(ObjectStatement.AlterSequence statement) {
         QualifiedName name = statement.name();
-        Schema schema = session.changes().open();
+        Schema schema = session.changes().known();
         String namespace = ObjectNames.schemaOf(name);
         SequenceDescriptor sequence =
                 schema.findSequence(namespace, name.last(), session.searchPath());
@@ -56,7 +56,7 @@ public final class SequenceChanges {
 
     /// TRUNCATE … RESTART IDENTITY.
     public void restartOwnedBy(TableDescriptor table) {
-        for (SequenceDescriptor sequence : List.copyOf(session.changes().open().sequences())) {
+        for (SequenceDescriptor sequence : List.copyOf(session.changes().known().sequences())) {
             if (sequence.ownerTable() == table.oid()) {
                 session.changes().put(restarted(sequence, sequence.start()));
             }

@@ -330,7 +330,7 @@ public final class TableChanges {
         columns.removeIf(each -> gone.contains(each.id()));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.removeIf(index -> gone.stream().anyMatch(index::isAbout));
-        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
             if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
                 changes.remove(sequence);
             }
@@ -395,7 +395,7 @@ public final class TableChanges {
     }
 
     public static TableDescriptor current(SchemaTransaction changes, TableDescriptor found) {
-        TableDescriptor table = changes.open().table(found.oid());
+        TableDescriptor table = changes.known().table(found.oid());
         if (table == null) {
             throw new QuorateException(
                     ErrorCode.UNDEFINED_TABLE, "relation \"" + found.name() + "\" does not exist");

@@ -77,7 +77,7 @@ final class TypeChanges {
                 session.checkDefault(old, columnOf(after, action));
             }
         }
-        checkReferences(after, changes.open());
+        checkReferences(after, changes.known());
         if (using.isEmpty() && keepsRows(before, after)) {
             changes.put(after);
             return;
@@ -155,7 +155,7 @@ final class TypeChanges {
 
     private static ColumnDescriptor retyped(
             ColumnDescriptor old, AlterType action, TableDescriptor table, DdlSession session) {
-        Schema schema = session.changes().open();
+        Schema schema = session.changes().known();
         SqlType type = TypeResolver.resolve(action.type(), schema, session.searchPath());
         TypeDescriptor made = TypeResolver.made(action.type(), schema, session.searchPath());
         long domain = made instanceof TypeDescriptor.DomainType ? made.oid() : 0;
@@ -181,7 +181,7 @@ final class TypeChanges {
                     ErrorCode.INVALID_PARAMETER_VALUE,
                     "identity column type must be smallint, integer, or bigint");
         }
-        for (SequenceDescriptor sequence : List.copyOf(changes.open().sequences())) {
+        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
             if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
                 changes.put(SequenceBuilder.retyped(sequence, type));
             }
@@ -267,7 +267,7 @@ final class TypeChanges {
     /// New values must still refer to something, and be there for those that refer to them.
     private static void validateReferences(
             List<AlterType> actions, TableDescriptor after, DdlSession session) {
-        Schema schema = session.changes().open();
+        Schema schema = session.changes().known();
         List<Integer> changed = new ArrayList<>();
         actions.forEach(action -> changed.add(columnOf(after, action).id()));
         for (ForeignKeyDescriptor key : after.foreignKeys()) {

@@ -14,12 +14,15 @@ import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Constraint;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Expressions;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectStatement.AlterDomain;
 import io.quorate.sql.parse.ast.ObjectStatement.DomainAction;
 import io.quorate.sql.parse.ast.QualifiedName;
-import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.parse.ast.Statements;
 import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +40,7 @@ public final class DomainChanges {
         SchemaTransaction changes = session.changes();
         DomainType found = domain(alter.name(), changes.known(), session);
         changes.takeOver(usersOf(found, changes.known()));
-        DomainType domain = domain(alter.name(), changes.open(), session);
+        DomainType domain = domain(alter.name(), changes.known(), session);
         changes.put(
                 switch (alter.action()) {
                     case DomainAction.SetDefault set ->
@@ -49,7 +52,7 @@ public final class DomainChanges {
                     case DomainAction.SetNotNull _ -> {
                         refuse(
                                 domain,
-                                column -> Identifiers.quote(column.name()) + " IS NULL",
+                                column -> Expressions.isNull(Expressions.column(column.name())),
                                 ErrorCode.NOT_NULL_VIOLATION,
                                 "contains null values",
                                 session);
@@ -90,23 +93,19 @@ public final class DomainChanges {
     /// @param what the message says of the column
     private static void refuse(
             DomainType domain,
-            Function<ColumnDescriptor, String> condition,
+            Function<ColumnDescriptor, Expression> condition,
             ErrorCode code,
             String what,
             DdlSession session) {
-        for (TableDescriptor table : usersOf(domain, session.changes().open())) {
+        for (TableDescriptor table : usersOf(domain, session.changes().known())) {
             for (ColumnDescriptor column : table.columns()) {
                 boolean breaks =
                         column.domain() == domain.oid()
                                 && session.firstRow(
-                                                "SELECT 1 FROM "
-                                                        + Identifiers.quote(
-                                                                List.of(
-                                                                        table.schema(),
-                                                                        table.name()))
-                                                        + " WHERE "
-                                                        + condition.apply(column)
-                                                        + " LIMIT 1")
+                                                Statements.anyRow(
+                                                        Statements.name(
+                                                                table.schema(), table.name()),
+                                                        condition.apply(column)))
                                         != null;
                 if (breaks) {
                     throw new QuorateException(
@@ -172,9 +171,10 @@ public final class DomainChanges {
         refuse(
                 domain,
                 column ->
-                        "NOT ("
-                                + StoredExpressions.withColumnRenamed(sql, "value", column.name())
-                                + ")",
+                        Expressions.not(
+                                Parser.parseExpression(
+                                        StoredExpressions.withColumnRenamed(
+                                                sql, "value", column.name()))),
                 ErrorCode.CHECK_VIOLATION,
                 "contains values that violate the new constraint",
                 session);

@@ -236,7 +236,7 @@ public final class TypeAlterations {
             columns.replaceAll(column -> column.withType(substituted(column.type(), type, type)));
             changes.put(table.withColumns(columns, table.nextColumnId()));
         }
-        for (ViewDescriptor view : List.copyOf(changes.open().views())) {
+        for (ViewDescriptor view : List.copyOf(changes.known().views())) {
             List<ViewColumn> columns = new ArrayList<>(view.columns());
             columns.replaceAll(column ->
                     new ViewColumn(
@@ -247,7 +247,7 @@ public final class TypeAlterations {
                 changes.put(view.withColumns(columns));
             }
         }
-        for (TypeDescriptor other : List.copyOf(changes.open().types())) {
+        for (TypeDescriptor other : List.copyOf(changes.known().types())) {
             if (other instanceof TypeDescriptor.DomainType domain
                     && !substituted(domain.type(), type, type).equals(domain.type())) {
                 changes.put(domain.withBase(substituted(domain.type(), type, type)));

@@ -32,7 +32,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
-import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
@@ -195,10 +195,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public @Nullable Object @Nullable [] firstRow(String sql) {
+    public @Nullable Object @Nullable [] firstRow(Query query) {
         Schema schema = transactions.schema();
-        return firstRow(
-                planner.planUnchecked(Parser.parseStatement(sql), schema, List.of()), schema);
+        return firstRow(planner.planUnchecked(query, schema, List.of()), schema);
     }
 
     private @Nullable Object @Nullable [] firstRow(CompiledPlan plan, Schema schema) {
@@ -208,9 +207,9 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     }
 
     @Override
-    public void change(String sql) {
+    public void change(DataStatement statement) {
         Schema schema = transactions.schema();
-        CompiledPlan plan = planner.planUnchecked(Parser.parseStatement(sql), schema, List.of());
+        CompiledPlan plan = planner.planUnchecked(statement, schema, List.of());
         try (Execution execution = start(plan, schema)) {
             while (execution.next() != null) {
                 Cancellation.check();
