@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.sim.LinkQuality;
-import io.quorate.tso.oracle.TimestampAllocator;
+import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,6 +48,10 @@ class PointQueryTest {
     /// The node so many after the oracle's leader.
     private int node(int distance) {
         return (oracle - 1 + distance) % 3 + 1;
+    }
+
+    private long oracleMillis() {
+        return new Timestamp(Long.parseLong(writer.query("SELECT txid_current()"))).millis();
     }
 
     private long timestampsOf(int times, String script) {
@@ -153,9 +157,15 @@ class PointQueryTest {
     void aLeaseThatEndsByAJumpOfTheOraclesTimeIsNotReliedOn(String script) {
         writer.run("CREATE ROLE guest; GRANT ALL ON t TO guest");
         assertThat(reader.query("SET ROLE guest; " + READ)).isEqualTo("0");
+        long jumped = oracleMillis() + 9_000;
+        cluster.machine(oracle).clock().jumpMillis(9_000);
+        cluster.machine(node(1)).clock().jumpMillis(9_000);
+        // The oracle follows when it next reads the other clocks.
+        while (oracleMillis() < jumped) {
+            cluster.world.runFor(Duration.ofMillis(5));
+        }
         cluster.world.network().cut(new NodeId(oracle), new NodeId(node(2)));
         cluster.world.network().cut(new NodeId(node(2)), new NodeId(oracle));
-        cluster.machine(oracle).clock().jumpMillis(TimestampAllocator.JUMP_MILLIS_MAX - 1_000);
         assertThat(
                         cluster.within(
                                 Duration.ofMillis(700), writer.start("REVOKE ALL ON t FROM guest")))
