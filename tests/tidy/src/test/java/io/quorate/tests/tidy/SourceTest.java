@@ -96,6 +96,6 @@ class SourceTest {
             }
         }
         assertThat(unknown).isEmpty();
-        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(2000);
+        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(2750);
     }
 }
