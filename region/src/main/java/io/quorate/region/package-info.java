@@ -5,7 +5,8 @@
 /// leader's store; the store finds the replica (`replica`), which takes the latches of the keys,
 /// evaluates the command (`command`) on a snapshot of the engine through `mvcc`, and proposes what the
 /// command wants to write as one Raft entry. Applying the entry writes one engine batch together with
-/// the applied index. Records are described in `docs/storage-format.md`, calls in `docs/rpc.md`.
+/// the applied index. Records are described in `docs/internals/storage-format.md`, calls in
+/// `docs/internals/rpc.md`.
 @NullMarked
 package io.quorate.region;
 

@@ -3,7 +3,8 @@ package io.quorate.common.codec;
 /// The cluster versions at which a node can run, both ends included.
 ///
 /// A cluster version names a set of messages and replicated formats. A release that adds one raises `newest`, reads
-/// it at once, and writes it only when the cluster has activated that version. See `docs/rpc.md`.
+/// it at once, and writes it only when the cluster has activated that version. See
+/// `docs/internals/rpc.md`.
 public record VersionRange(int oldest, int newest) {
     /// Of this release. Version 1 had no negotiation, so no later release runs beside it.
     public static final VersionRange SUPPORTED = new VersionRange(2, 3);

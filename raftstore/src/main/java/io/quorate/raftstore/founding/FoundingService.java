@@ -7,7 +7,8 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Network;
 import io.quorate.raftstore.founding.Answer.Agreed;
 
-/// The service and its bytes: a version, the kind, the fields. Described in `docs/rpc.md`.
+/// The service and its bytes: a version, the kind, the fields. Described in
+/// `docs/internals/rpc.md`.
 public final class FoundingService {
     public static final Network.Service<Question, Answer> SERVICE =
             new Network.Service<>("founding", new Questions(), new Answers());

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of a segment, as described in `docs/storage-format.md`. All numbers are big-endian.
+/// The bytes of a segment, as described in `docs/internals/storage-format.md`. All numbers are
+/// big-endian.
 final class LogFormat {
     static final String DIRECTORY = "raft";
     static final String SUFFIX = ".log";

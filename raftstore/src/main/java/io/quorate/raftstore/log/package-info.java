@@ -2,7 +2,7 @@
 ///
 /// A store makes the entries and hard states of all its groups durable with one write and one sync:
 /// [RaftLog#write] takes a [LogBatch] and appends it as one record to the newest *segment* file. The
-/// format is described in `docs/storage-format.md`.
+/// format is described in `docs/internals/storage-format.md`.
 ///
 /// **Torn or rotten?** A record that cannot be read back is either the torn end of the last write,
 /// which nobody was ever promised, or a damaged record that was once synced, whose loss could lose a

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// The services of placement and their bytes: a version, then the fields. Described in `docs/rpc.md`.
+/// The services of placement and their bytes: a version, then the fields. Described in
+/// `docs/internals/rpc.md`.
 final class PlacementWire {
     private static final int VERSION = 3;
 

@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot on its way in: a head that says what it is, then the chunks as they came, each with its
-/// checksum, then an end that says how many bytes there are. Described in `docs/storage-format.md`.
+/// checksum, then an end that says how many bytes there are. Described in
+/// `docs/internals/storage-format.md`.
 ///
 /// Chunks are added at the end and synced one by one, so after a crash everything up to the first
 /// damaged chunk is there.

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /// Measures how many bytes the log writes for each byte of entries, and how long it takes to read it
-/// again. `docs/testing.md` has the command.
+/// again. `docs/internals/testing.md` has the command.
 public final class LogMeter {
     private static final int ENTRY_BYTES = 1024;
     private static final int GROUPS = 1000;

@@ -1,4 +1,5 @@
-/// Requests and replies as bytes, for the way between processes. `docs/rpc.md` describes them.
+/// Requests and replies as bytes, for the way between processes. `docs/internals/rpc.md` describes
+/// them.
 @NullMarked
 package io.quorate.region.codec;
 

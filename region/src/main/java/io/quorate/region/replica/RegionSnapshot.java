@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// All of a region, out of one snapshot of the engine. Its label is the region's descriptor and how far
-/// it looks back; its content the keys of the three families of data, described in `docs/rpc.md`.
+/// it looks back; its content the keys of the three families of data, described in
+/// `docs/internals/rpc.md`.
 final class RegionSnapshot implements SnapshotSource {
     private static final int VERSION = 1;
     private static final int PIECE_BYTES = 64 << 10;

@@ -14,7 +14,7 @@ import java.util.List;
 ///
 /// @param seconds newest first
 record NodeLoad(long connections, List<Second> seconds) {
-    /// The request is the number of seconds wanted (docs/rpc.md).
+    /// The request is the number of seconds wanted (docs/internals/rpc.md).
     static final Service<Integer, NodeLoad> SERVICE =
             new Service<>("load", new Requests(), new Replies());
 

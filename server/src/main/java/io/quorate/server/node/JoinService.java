@@ -15,7 +15,8 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// What a starting process asks a running node, before it opens its own data. The bytes are described in `docs/rpc.md`.
+/// What a starting process asks a running node, before it opens its own data. The bytes are
+/// described in `docs/internals/rpc.md`.
 public final class JoinService {
     private static final int VERSION = 1;
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What nodes ask each other about sessions, as bytes (docs/rpc.md).
+/// What nodes ask each other about sessions, as bytes (docs/internals/rpc.md).
 final class SessionWire {
     static final Service<Request, Reply> SERVICE =
             new Service<>("sessions", new Requests(), new Replies());

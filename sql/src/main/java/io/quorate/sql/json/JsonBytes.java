@@ -11,8 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Values of `jsonb` as rows keep them (docs/storage-format.md, "Values"): a version, then a tag and
-/// what belongs to it, depth first.
+/// Values of `jsonb` as rows keep them (docs/internals/storage-format.md, "Values"): a version,
+/// then a tag and what belongs to it, depth first.
 public final class JsonBytes {
     /// No array holds more.
     static final int ELEMENTS_MAX = 1 << 24;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What nodes ask each other about statement statistics, as bytes (docs/rpc.md).
+/// What nodes ask each other about statement statistics, as bytes (docs/internals/rpc.md).
 final class StatementWire {
     static final Service<Request, List<StatementTotals>> SERVICE =
             new Service<>("statements", new Requests(), new Replies());

@@ -22,7 +22,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The stored notifications: one row per transaction (docs/storage-format.md).
+/// The stored notifications: one row per transaction (docs/internals/storage-format.md).
 ///
 /// A key begins with a deadline that the transaction's commit timestamp may not exceed. A reader that has seen
 /// snapshot `S` therefore finds all later commits among the keys from `S` on, however long the log is.

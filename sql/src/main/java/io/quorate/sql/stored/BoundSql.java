@@ -26,7 +26,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The syntax of bound SQL: names and calls in a reserved schema, listed in `docs/storage-format.md`.
+/// The syntax of bound SQL: names and calls in a reserved schema, listed in
+/// `docs/internals/storage-format.md`.
 public final class BoundSql {
     static final String SCHEMA = "pg_bound";
     private static final Pattern ID = Pattern.compile("\\d{1,9}");

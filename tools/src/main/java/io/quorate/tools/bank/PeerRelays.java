@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 final class PeerRelays implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerRelays.class);
 
-    /// A connection begins with a hello that has the sender's node id at this offset (`docs/rpc.md`).
+    /// A connection begins with a hello that has the sender's node id at this offset
+    /// (`docs/internals/rpc.md`).
     private static final int SENDER_OFFSET = 18;
 
     private static final int BUFFER_BYTES = 64 << 10;

@@ -7,7 +7,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.env.Network.Topic;
 import org.jspecify.annotations.Nullable;
 
-/// The messages by which nodes read each other's clocks. Described in `docs/rpc.md`.
+/// The messages by which nodes read each other's clocks. Described in `docs/internals/rpc.md`.
 sealed interface ClockProbe {
     int VERSION = 1;
 

@@ -14,7 +14,7 @@ import java.util.Collection;
 import java.util.List;
 
 /// The bytes of a [MetaCommand] in the log: a version, the kind, the fields. Described in
-/// `docs/storage-format.md`.
+/// `docs/internals/storage-format.md`.
 public final class MetaCommands {
     private static final int VERSION = 1;
 

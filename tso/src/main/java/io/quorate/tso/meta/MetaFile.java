@@ -12,7 +12,7 @@ import io.quorate.raftstore.api.Membership;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// The state as of one entry, in a [WholeFile]. Described in `docs/storage-format.md`.
+/// The state as of one entry, in a [WholeFile]. Described in `docs/internals/storage-format.md`.
 final class MetaFile {
     /// "QTSO".
     private static final int MAGIC = 0x5154_534f;

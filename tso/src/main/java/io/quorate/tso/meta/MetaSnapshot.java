@@ -8,7 +8,8 @@ import io.quorate.raftstore.api.Membership;
 import io.quorate.raftstore.api.SnapshotSource;
 import org.jspecify.annotations.Nullable;
 
-/// The oracle's state on its way to another replica: one piece, described in `docs/rpc.md`.
+/// The oracle's state on its way to another replica: one piece, described in
+/// `docs/internals/rpc.md`.
 record MetaSnapshot(long index, long term, Membership members, ByteSlice bytes)
         implements SnapshotSource {
     /// 2: the cluster map and the lock leases. 3: the clock history. An older snapshot may still wait on disk to be

@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The oracle's service and its bytes: a version, the kind, the fields. Described in `docs/rpc.md`.
+/// The oracle's service and its bytes: a version, the kind, the fields. Described in
+/// `docs/internals/rpc.md`.
 public final class TsoService {
     private static final int VERSION = 1;
 

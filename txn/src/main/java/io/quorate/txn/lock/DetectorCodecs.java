@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// The deadlock detector's service and its bytes. Described in `docs/rpc.md`.
+/// The deadlock detector's service and its bytes. Described in `docs/internals/rpc.md`.
 final class DetectorCodecs {
     private static final int VERSION = 2;
 

@@ -1,4 +1,4 @@
-/// The stored formats of descriptors; see `docs/storage-format.md`.
+/// The stored formats of descriptors; see `docs/internals/storage-format.md`.
 @NullMarked
 package io.quorate.sql.catalog.codec;
 

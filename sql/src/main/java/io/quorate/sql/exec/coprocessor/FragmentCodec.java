@@ -14,7 +14,8 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Fragments as bytes: a version, then the fields in the order of the records (docs/rpc.md).
+/// Fragments as bytes: a version, then the fields in the order of the records
+/// (docs/internals/rpc.md).
 public final class FragmentCodec {
     private static final int VERSION = 1;
 

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the tasks of a stage do, as bytes (docs/rpc.md).
+/// What the tasks of a stage do, as bytes (docs/internals/rpc.md).
 final class StageCodec {
     private static final int VERSION = 1;
     private static final int TABLE = 1;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// The service `stages` and its bytes (docs/rpc.md).
+/// The service `stages` and its bytes (docs/internals/rpc.md).
 final class StageWire {
     static final Service<StageRequest, StageReply> SERVICE =
             new Service<>("stages", new Requests(), new Replies());

@@ -1,4 +1,4 @@
-/// The messages of the lock service. Described in `docs/rpc.md`.
+/// The messages of the lock service. Described in `docs/internals/rpc.md`.
 @NullMarked
 package io.quorate.sql.lock.rpc;
 

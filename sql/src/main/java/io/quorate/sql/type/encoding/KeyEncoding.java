@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Equal values give equal bytes even where they print differently (numeric 1.0 and 1.00, the
 /// trailing blanks of bpchar, -0): a row that must show the difference keeps the value itself.
 ///
-/// The layout is described in `docs/storage-format.md`; an index notes the [#VERSION] that wrote
-/// it, for a key has no room for a version of its own.
+/// The layout is described in `docs/internals/storage-format.md`; an index notes the [#VERSION]
+/// that wrote it, for a key has no room for a version of its own.
 public final class KeyEncoding {
     public static final int VERSION = 1;
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Values as parts of stored rows: compact, exact, without an order. NULL and the length of the
 /// bytes are the row's business.
 ///
-/// The layout is described in `docs/storage-format.md`; the row's own version byte covers it.
+/// The layout is described in `docs/internals/storage-format.md`; the row's own version byte covers
+/// it.
 public final class ValueEncoding {
     public static final int VERSION = 1;
 

@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /// Runs scripts for `psql`, in the order given, against two servers, and says how many statements they
 /// answer alike. Arguments: the JDBC URL of the server that is right, that of the other, a file for what
-/// they answer differently, and the scripts. `docs/testing.md` has an example.
+/// they answer differently, and the scripts. `docs/internals/testing.md` has an example.
 final class ScriptComparison {
     private final Server right;
     private final Server other;
@@ -35,7 +35,10 @@ final class ScriptComparison {
 
     public static void main(String[] arguments) throws IOException, SQLException {
         try (PrintStream differences =
-                new PrintStream(Files.newOutputStream(Path.of(arguments[2])), false, "UTF-8")) {
+                new PrintStream(
+                        Files.newOutputStream(Path.of(arguments[2])),
+                        false,
+                        StandardCharsets.UTF_8)) {
             ScriptComparison comparison =
                     new ScriptComparison(
                             new Server(arguments[0]), new Server(arguments[1]), differences);

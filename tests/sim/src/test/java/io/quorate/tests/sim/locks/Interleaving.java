@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A script of statements on several connections, with PostgreSQL's answers. `docs/testing.md` has the notation.
+/// A script of statements on several connections, with PostgreSQL's answers.
+/// `docs/internals/testing.md` has the notation.
 ///
 /// @param setup the lines before the first script of its file
 record Interleaving(String name, List<String> setup, List<String> lines) {
