@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.metrics.Metrics;
 import java.util.function.Supplier;
@@ -82,6 +83,11 @@ record TappedEnv(Env machine, Supplier<Tap> tap) implements Env, Network {
     @Override
     public Tasks tasks() {
         return machine.tasks();
+    }
+
+    @Override
+    public boolean allows(Shortcut shortcut) {
+        return machine.allows(shortcut);
     }
 
     @Override

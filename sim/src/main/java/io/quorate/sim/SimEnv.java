@@ -6,12 +6,14 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.metrics.Metrics;
 import java.util.concurrent.locks.LockSupport;
 
 /// What one life of a simulated machine gets from its world.
 final class SimEnv implements Env {
+    private final SimWorld world;
     private final SimMachine machine;
     private final Incarnation incarnation;
     private final SimRandom random;
@@ -22,6 +24,7 @@ final class SimEnv implements Env {
 
     SimEnv(SimMachine machine, SimWorld world, Incarnation incarnation) {
         Scheduler scheduler = world.scheduler();
+        this.world = world;
         this.machine = machine;
         this.incarnation = incarnation;
         this.random = world.random("env " + incarnation);
@@ -74,6 +77,11 @@ final class SimEnv implements Env {
     @Override
     public Metrics metrics() {
         return metrics;
+    }
+
+    @Override
+    public boolean allows(Shortcut shortcut) {
+        return world.allows(shortcut);
     }
 
     /// Crashes the machine; a thread of the node does not return from here.

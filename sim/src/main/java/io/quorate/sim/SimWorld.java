@@ -3,10 +3,13 @@ package io.quorate.sim;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.Shortcut;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -35,12 +38,18 @@ public final class SimWorld implements AutoCloseable {
     /// A node stopped itself: whether rightly is the test's to say.
     public record Halt(NodeId node, long atNanos, String reason, Throwable cause) {}
 
+    /// The shortcuts that nodes decline every other time.
+    private final Set<Shortcut> unreliable = EnumSet.noneOf(Shortcut.class);
+
+    private final SimRandom shortcutRandom;
+
     public SimWorld(long seed) {
         this.seed = seed;
         this.random = new SimRandom(seed);
         this.scheduler = new Scheduler(seed, random("scheduler"), trace);
         this.network =
                 new SimNetwork(scheduler, trace, random("network"), random("codecs").chance(0.5));
+        this.shortcutRandom = random("shortcuts");
         this.watchdog = new Watchdog(scheduler, seed);
         machine(SELF).start();
     }
@@ -52,6 +61,19 @@ public final class SimWorld implements AutoCloseable {
     /// A stream of chance for one purpose of the test.
     public SimRandom random(String purpose) {
         return random.fork(purpose);
+    }
+
+    /// With every fourth seed, makes the nodes decline some of their shortcuts at random.
+    public void varyShortcuts() {
+        for (Shortcut shortcut : Shortcut.values()) {
+            if (seed % 4 == 3 && shortcutRandom.chance(0.6)) {
+                unreliable.add(shortcut);
+            }
+        }
+    }
+
+    boolean allows(Shortcut shortcut) {
+        return !unreliable.contains(shortcut) || shortcutRandom.chance(0.5);
     }
 
     /// Nanoseconds since the world began.

@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -118,7 +119,8 @@ final class RowLocking {
         boolean inOneStep =
                 options.isolation() == Isolation.READ_COMMITTED
                         && buffer.get(key) == null
-                        && locks.held(key) == null;
+                        && locks.held(key) == null
+                        && services.env().allows(Shortcut.LOCK_NEWEST);
         if (!inOneStep) {
             return reads.get(key) == null
                     ? null

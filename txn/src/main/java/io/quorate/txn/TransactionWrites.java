@@ -1,6 +1,7 @@
 package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Shortcut;
 import io.quorate.region.api.HeldLock;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
@@ -67,7 +68,8 @@ final class TransactionWrites {
                 || snapshots.timestampIfChosen() != null
                 || row == null
                 || !row.mode().covers(RowLock.NO_KEY_UPDATE)
-                || locks.held(key) != null) {
+                || locks.held(key) != null
+                || !services.env().allows(Shortcut.ENTRY_WITH_ROW)) {
             if (value == null) {
                 delete(key);
             } else {

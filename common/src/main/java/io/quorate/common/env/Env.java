@@ -28,6 +28,11 @@ public interface Env {
         return VersionRange.SUPPORTED.newest();
     }
 
+    /// Asked where a shortcut applies. Only a simulation declines one.
+    default boolean allows(Shortcut shortcut) {
+        return true;
+    }
+
     /// Stops the node: an invariant broke or the log disk failed. Never returns in production; in a
     /// simulation the node is crashed and the run judges whether that was right.
     void halt(String reason, Throwable cause);

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.metrics.Metrics;
 import java.util.function.IntSupplier;
@@ -16,6 +17,11 @@ import java.util.function.IntSupplier;
 public record ClusterEnv(Env outer, Network network, IntSupplier version) implements Env {
     public static Env of(Env outer, Charter charter, IntSupplier version) {
         return new ClusterEnv(outer, new ClusterNetwork(outer, charter.id()), version);
+    }
+
+    @Override
+    public boolean allows(Shortcut shortcut) {
+        return outer.allows(shortcut);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.region.replica;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Shortcut;
 import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.api.ReadResult;
 import io.quorate.region.api.CommitProtocol;
@@ -491,7 +492,7 @@ final class ReadPipeline {
                 return new RegionError.ServerBusy("a commit under way takes too long");
             }
         }
-        if (!group.isReadable()) {
+        if (!group.isReadable() || !env.allows(Shortcut.LEASE_READ)) {
             switch (group.readIndex().await(env, deadline.leftNanos())) {
                 case null -> {
                     return new RegionError.ServerBusy("no majority answered in time");

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.CommitProtocol;
@@ -106,7 +107,9 @@ final class CommitDriver {
                 new CommitMachine(
                         plan.start(),
                         plan.limit().latest(),
-                        open.size() == 1 && plan.reads().isEmpty(),
+                        open.size() == 1
+                                && plan.reads().isEmpty()
+                                && env.allows(Shortcut.ONE_PHASE_COMMIT),
                         plan.protocol());
         this.backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
     }

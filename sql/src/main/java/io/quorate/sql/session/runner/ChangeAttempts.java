@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
@@ -123,7 +124,8 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
         boolean isOptimistic =
                 failedTransactions < (affectedRows > 1 ? 1 : OPTIMISTIC_TRIES)
                         && !plan.physical().access().locksRows()
-                        && !plan.contention().claimLockingRun();
+                        && !plan.contention().claimLockingRun()
+                        && runner.allows(Shortcut.OPTIMISTIC_FIRST);
         Transaction transaction =
                 transactions.beginAlone(
                         isOptimistic ? LockMode.OPTIMISTIC : transactions.lockMode());

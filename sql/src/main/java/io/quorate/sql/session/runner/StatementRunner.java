@@ -2,6 +2,7 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.ErrorDetails;
@@ -120,7 +121,7 @@ public final class StatementRunner {
     /// Begins a query of one row on that row's newest version, which spares the call of the oracle. Null if it needs a
     /// snapshot after all; nothing but its key is evaluated by then.
     private @Nullable StatementResult openPointQuery(RowStatement statement) {
-        if (!transactions.mayReadNewest()) {
+        if (!transactions.mayReadNewest() || !allows(Shortcut.POINT_READ)) {
             return null;
         }
         Schema schema = admission.lockTables(statement);
@@ -323,6 +324,10 @@ public final class StatementRunner {
                 commitsItself ? null : transactions.deferred(),
                 statement.meter(),
                 stages);
+    }
+
+    boolean allows(Shortcut shortcut) {
+        return functions.env().allows(shortcut);
     }
 
     void countChanged(CompiledPlan plan, long rows) {

@@ -44,6 +44,7 @@ final class IsolationRun {
 
     static Outcome run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
+            world.varyShortcuts();
             return new IsolationRun(world).run();
         }
     }

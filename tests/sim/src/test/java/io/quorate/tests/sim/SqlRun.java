@@ -50,6 +50,7 @@ final class SqlRun implements AutoCloseable {
 
     private SqlRun(long seed) {
         world = new SimWorld(seed);
+        world.varyShortcuts();
         SimRandom random = world.random("run");
         workers = new Workers(world, FaultPlan.drawn(random, FAULTS_LAST));
         thinkNanosMax = random.between(30_000_000, 300_000_000);

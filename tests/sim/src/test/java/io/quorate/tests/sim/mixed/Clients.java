@@ -49,6 +49,7 @@ final class Clients implements AutoCloseable {
 
     Clients(long seed, VersionRange release) {
         world = new SimWorld(seed);
+        world.varyShortcuts();
         cluster = Cluster.withoutCollector(world, SplitConfig.STANDARD, this::opened);
         cluster.startAs(release);
         assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();

@@ -42,6 +42,7 @@ final class SchemaRun {
 
     static void run(long seed) {
         try (SimWorld world = new SimWorld(seed)) {
+            world.varyShortcuts();
             SchemaRun run = new SchemaRun(world);
             try {
                 run.run();

@@ -1,0 +1,17 @@
+package io.quorate.common.env;
+
+/// Optional paths that skip a timestamp, lock or round trip; ARCHITECTURE.md says why each is safe. No answer depends on
+/// whether one is taken, so simulations decline them at random.
+public enum Shortcut {
+    /// A READ COMMITTED query of one key reads its newest version.
+    POINT_READ,
+    /// A READ COMMITTED change of one key locks and reads it in one request.
+    LOCK_NEWEST,
+    /// An index entry takes its conflict bound from the lock of its row.
+    ENTRY_WITH_ROW,
+    /// A statement outside a block first runs without locks.
+    OPTIMISTIC_FIRST,
+    ONE_PHASE_COMMIT,
+    /// A region's leader reads under its lease.
+    LEASE_READ
+}
