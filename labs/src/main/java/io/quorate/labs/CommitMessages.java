@@ -39,6 +39,10 @@ final class CommitMessages {
                             resolve.commit() == null
                                     ? "roll the lock back"
                                     : "roll the lock forward";
+                    case RegionRequest.ResolveRange resolve ->
+                            resolve.commit() == null
+                                    ? "roll its other locks in the region back"
+                                    : "roll its other locks in the region forward";
                     default -> null;
                 };
         return asked == null ? null : asked + ": " + outcome(answer);

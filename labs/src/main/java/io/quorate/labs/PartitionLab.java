@@ -23,11 +23,14 @@ final class PartitionLab {
         cluster.lead("item", N1);
         LabClient strict = cluster.connect("strict", N3);
         LabClient stale = cluster.connect("stale", N3);
-        stale.setUp("SET read_consistency = stale", "SET max_staleness = '5min'");
         world.runFor(Duration.ofSeconds(5));
 
         timeline.part(
-                "The price is 10. The writer is on n1; strict and stale are on n3, stale with read_consistency = stale.");
+                "The price is 10. The writer is on n1; the sessions strict and stale are on n3.");
+        stale.run("SET read_consistency = stale");
+        stale.run("SET max_staleness = '5min'");
+        timeline.event(
+                "stale", "has raised the bound from 10 s, so that it outlasts the partition");
         world.network().partition(List.of(N3), List.of(N1, N2));
         timeline.event(N3, "is cut off from n1 and n2");
         timeline.check(

@@ -5,17 +5,30 @@ import static io.quorate.labs.LabCluster.N2;
 import static io.quorate.labs.LabCluster.N3;
 
 import io.quorate.common.env.NodeId;
+import io.quorate.region.api.KeyError;
+import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.api.TxnStatus;
 import io.quorate.sim.SimWorld;
 import java.time.Duration;
 
 /// The failure that blocks classic two-phase commit. Here the primary key's replicated record is the decision, so
 /// any reader can finish the transaction without its coordinator.
 final class TwoPhaseCrashLab implements TappedEnv.Tap {
+    private static final String READ = "SELECT balance FROM account ORDER BY id";
+
+    /// More than the 3 s that the locks of a short transaction live. Until then a reader only passes over them.
+    private static final Duration LOCK_EXPIRY = Duration.ofSeconds(5);
+
+    /// A reader resolves further locks of an ended transaction in the background.
+    private static final Duration BACKGROUND_WORK = Duration.ofSeconds(1);
+
     private final Timeline timeline;
     private final boolean commitsPrimary;
     private int commits;
     private boolean isDue;
+    private boolean isPrimaryRolledBack;
+    private boolean hasMetLock;
 
     private TwoPhaseCrashLab(Timeline timeline, boolean commitsPrimary) {
         this.timeline = timeline;
@@ -29,19 +42,39 @@ final class TwoPhaseCrashLab implements TappedEnv.Tap {
                         "CREATE TABLE account (id int PRIMARY KEY, balance int)",
                         "INSERT INTO account VALUES (1, 100), (2, 100)",
                         "ALTER TABLE account SPLIT AT (2)");
-        String before = transfer(cluster, timeline, false);
-        timeline.check(
-                "a crash before the primary key commits undoes both writes",
-                before.equals("100, 100"));
+        new TwoPhaseCrashLab(timeline, false).crashBeforeDecision(world, cluster);
         cluster.tap(TappedEnv.Tap.NONE);
         cluster.restart(N1);
         world.runFor(Duration.ofSeconds(5));
-        String after = transfer(cluster, timeline, true);
-        timeline.check("a crash after it commits keeps both writes", after.equals("70, 130"));
+        new TwoPhaseCrashLab(timeline, true).crashAfterDecision(cluster);
     }
 
-    /// Returns the balances that a reader finds while the coordinator stays dead.
-    private static String transfer(LabCluster cluster, Timeline timeline, boolean commitsPrimary) {
+    private void crashBeforeDecision(SimWorld world, LabCluster cluster) {
+        LabClient reader = crashDuringTransfer(cluster);
+        world.runFor(LOCK_EXPIRY);
+        timeline.event("locks", "have outlived their time to live");
+        String balances = reader.finish(reader.start(READ)).text();
+        timeline.check(
+                "after a crash before the decision, a reader rolls the primary key back",
+                isPrimaryRolledBack);
+
+        world.runFor(BACKGROUND_WORK);
+        hasMetLock = false;
+        String later = reader.run(READ).text();
+        timeline.check(
+                "both writes are undone, and no lock is left",
+                balances.equals("100, 100") && later.equals(balances) && !hasMetLock);
+    }
+
+    private void crashAfterDecision(LabCluster cluster) {
+        LabClient reader = crashDuringTransfer(cluster);
+        timeline.check(
+                "a crash after the decision keeps both writes",
+                reader.finish(reader.start(READ)).is("70, 130"));
+    }
+
+    /// Returns a session on the node that survives. The coordinator stays dead.
+    private LabClient crashDuringTransfer(LabCluster cluster) {
         cluster.lead("account", N2, N3);
         LabClient client = cluster.connect("client", N1);
         LabClient reader = cluster.connect("reader", N2);
@@ -57,14 +90,13 @@ final class TwoPhaseCrashLab implements TappedEnv.Tap {
                 "n1 moves 30 from account 1 (on n2) to account 2 (on n3), and dies "
                         + (commitsPrimary ? "after" : "before")
                         + " the decision.");
-        TwoPhaseCrashLab lab = new TwoPhaseCrashLab(timeline, commitsPrimary);
-        cluster.tap(lab);
+        cluster.tap(this);
         client.start("COMMIT");
-        cluster.await("the commit is under way", () -> lab.isDue);
+        cluster.await("the commit is under way", () -> isDue);
         cluster.kill(N1);
         cluster.kill(N3);
         cluster.restart(N3);
-        return reader.finish(reader.start("SELECT balance FROM account ORDER BY id")).text();
+        return reader;
     }
 
     @Override
@@ -84,6 +116,12 @@ final class TwoPhaseCrashLab implements TappedEnv.Tap {
         if (message != null) {
             timeline.event(from + ">" + to, message);
             commits += request instanceof RegionRequest.Commit ? 1 : 0;
+            isPrimaryRolledBack |=
+                    reply instanceof RegionReply.Status status
+                            && status.status() instanceof TxnStatus.RolledBack;
+            hasMetLock |=
+                    reply instanceof RegionReply.Answer answer
+                            && answer.error() instanceof KeyError.Locked;
         }
         return true;
     }
