@@ -71,7 +71,7 @@ public final class LiveBank {
                 tally.audits.sum(),
                 wrongTotals.count(),
                 tally.transfers.sum(),
-                tally.retries.sum(),
+                tally.retries(),
                 tally.connectionFailures.sum(),
                 tally.unknownOutcomes.sum(),
                 clock.isOver(),

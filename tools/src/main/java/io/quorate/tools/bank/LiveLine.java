@@ -43,7 +43,7 @@ final class LiveLine implements Runnable {
                             + " %4d leader changes %6.0f fsyncs/s   total %d%n",
                     TimeUnit.NANOSECONDS.toSeconds(now - start),
                     (transfers - lastTransfers) / seconds,
-                    tally.retries.sum(),
+                    tally.retries(),
                     tally.conflicts.sum(),
                     tally.unknownOutcomes.sum(),
                     leaderChanges,

@@ -4,6 +4,7 @@ import io.quorate.tools.bank.TransferLog.Fate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /// One client of the bank: moves money until the run is over, and notes what it was told. An outcome
 /// that is unknown then is left to the judge.
@@ -18,6 +19,9 @@ final class TransferWorker implements Runnable {
     private final Findings unexpected;
     private final RunClock clock;
     private long nextId;
+
+    /// @param error what ended it; null if it was acknowledged
+    private record Attempt(Fate fate, @Nullable SQLException error) {}
 
     TransferWorker(
             int number,
@@ -41,15 +45,16 @@ final class TransferWorker implements Runnable {
     public void run() {
         while (!clock.isOver()) {
             Transfer transfer = nextTransfer();
-            Fate fate = attempt(transfer);
-            log.record(transfer, fate);
-            switch (fate) {
-                case ACKNOWLEDGED -> tally.transfers.increment();
-                case UNKNOWN -> {
-                    tally.unknownOutcomes.increment();
-                    settlement.settle(transfer, clock::isOver);
-                }
-                case FAILED, FOUND, VOIDED -> tally.retries.increment();
+            Attempt attempt = attempt(transfer);
+            log.record(transfer, attempt.fate());
+            SQLException error = attempt.error();
+            if (error == null) {
+                tally.transfers.increment();
+            } else if (attempt.fate() == Fate.UNKNOWN) {
+                tally.unknownOutcomes.increment();
+                settlement.settle(transfer, clock::isOver);
+            } else {
+                tally.countRetry(error);
             }
         }
     }
@@ -63,35 +68,33 @@ final class TransferWorker implements Runnable {
 
     /// Up to COMMIT every error means that the transfer did not happen; from then on only some do. The
     /// pool rolls back what was left open, and an error of that changes no fate.
-    private Fate attempt(Transfer transfer) {
+    private Attempt attempt(Transfer transfer) {
         int node = pools.pickNode();
-        Fate fate = Fate.FAILED;
+        Attempt attempt = null;
         try (Connection connection = pools.connect(node)) {
             bank.transfer(connection, transfer, transfer.id() % 2 == 0);
-            fate = commit(node, connection);
+            attempt = commit(node, connection);
+            return attempt;
         } catch (SQLException e) {
             note(node, e);
+            return attempt == null ? new Attempt(Fate.FAILED, e) : attempt;
         }
-        return fate;
     }
 
-    private Fate commit(int node, Connection connection) {
+    private Attempt commit(int node, Connection connection) {
         try {
             connection.commit();
-            return Fate.ACKNOWLEDGED;
+            return new Attempt(Fate.ACKNOWLEDGED, null);
         } catch (SQLException e) {
             note(node, e);
-            return SqlStates.isRefusedCommit(e) ? Fate.FAILED : Fate.UNKNOWN;
+            return new Attempt(SqlStates.isRefusedCommit(e) ? Fate.FAILED : Fate.UNKNOWN, e);
         }
     }
 
     private void note(int node, SQLException error) {
-        if (SqlStates.isConflict(error)) {
-            tally.conflicts.increment();
-        } else if (SqlStates.isUnavailable(error)) {
-            tally.connectionFailures.increment();
+        if (SqlStates.isUnavailable(error)) {
             pools.avoidIfUnavailable(node, error);
-        } else {
+        } else if (!SqlStates.isConflict(error)) {
             unexpected.add(error.getSQLState() + " " + error.getMessage());
         }
     }

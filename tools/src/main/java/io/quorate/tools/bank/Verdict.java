@@ -77,16 +77,13 @@ final class Verdict {
     void print(PrintWriter out, Tally tally, TransferLog log) {
         out.println();
         out.printf(
-                "%d transfers, %d audits, %d kills%s%s; %d retries, of which %d by conflicts and %d by"
-                        + " lost connections%n",
+                "%d transfers, %d audits, %d kills%s%s; %s%n",
                 tally.transfers.sum(),
                 tally.audits.sum(),
                 tally.of(Outage.KILL).sum(),
                 ifAny(tally.of(Outage.PAUSE).sum(), "pauses"),
                 ifAny(tally.of(Outage.PARTITION).sum(), "partitions"),
-                tally.retries.sum(),
-                tally.conflicts.sum(),
-                tally.connectionFailures.sum());
+                tally.describeRetries());
         out.printf(
                 "%d unknown outcomes: %d had happened, %d had not%n%n",
                 tally.unknownOutcomes.sum(), log.count(Fate.FOUND), log.count(Fate.VOIDED));
