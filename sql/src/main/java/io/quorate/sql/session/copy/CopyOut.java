@@ -5,9 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.CopyOutSource;
-import io.quorate.sql.exec.CompiledPlan;
-import io.quorate.sql.exec.Execution;
-import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.ValueSize;
@@ -21,7 +19,7 @@ final class CopyOut implements CopyOutSource {
     private final List<OutputColumn> columns;
     private final CopyOptions options;
     private final CopyEncoder encoder;
-    private final Execution execution;
+    private final RowSource source;
     private final SessionFormat format;
     private boolean headerDue;
     private boolean endDue;
@@ -29,17 +27,16 @@ final class CopyOut implements CopyOutSource {
 
     CopyOut(
             SessionScope session,
-            StatementContext statement,
-            CompiledPlan plan,
+            List<OutputColumn> columns,
+            RowSource source,
             CopyOptions options) {
         format = session.format();
-        columns = plan.physical().columns();
+        this.columns = columns;
+        this.source = source;
         encoder = new CopyEncoder(options, columns.stream().map(OutputColumn::name).toList());
         this.options = options;
         headerDue = options.header() || options.binary();
         endDue = options.binary();
-
-        execution = plan.start(statement.execution(new Object[0]));
     }
 
     @Override
@@ -58,13 +55,13 @@ final class CopyOut implements CopyOutSource {
             headerDue = false;
             return options.binary() ? BinaryCopyEncoder.header() : encoder.header();
         }
-        @Nullable Object[] row = execution.next();
+        @Nullable Object[] row = source.next();
         if (row != null) {
             rows++;
             Cancellation.step();
             return options.binary() ? binary(row) : text(row);
         }
-        execution.close();
+        source.close();
         if (endDue) {
             endDue = false;
             return BinaryCopyEncoder.end();

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.copy;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
@@ -14,6 +15,9 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.Execution;
+import io.quorate.sql.exec.spill.HeldRows;
+import io.quorate.sql.exec.spill.RowSource;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -23,11 +27,13 @@ import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// COPY, both ways. Into a table it runs an INSERT once per row, in the session's transaction or as a bulk load; out of one,
 /// or of a query, it runs a SELECT.
@@ -107,8 +113,40 @@ public final class CopyStatements {
                     ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
         }
         RowStatement query = RowStatement.of(schema -> planQuery(copy.source(), options, schema));
+        RowSource rows =
+                query.planFor(transactions.schema()).physical().writes()
+                        ? change(query, parent)
+                        : read(query, parent);
+        CompiledPlan plan = Check.present(query.lastPlan(), "it has been planned");
+        return new CopyOut(session, plan.physical().columns(), rows, options);
+    }
+
+    /// Runs a statement that writes or locks to its end before a row is sent, because a conflict makes it run again.
+    private RowSource change(RowStatement statement, StatementContext parent) {
+        // It must not commit before its rows are sent, which may fail.
+        boolean _ = transactions.takeStandsAlone();
+        HeldRows rows = parent.workspace().holdRows();
+        try (StatementResult result = runner.run(statement, false)) {
+            result.fetch(0, rows::add);
+        }
+        return rows.read();
+    }
+
+    private RowSource read(RowStatement query, StatementContext parent) {
         StatementContext context = runner.admitChild(parent, query, false);
-        return new CopyOut(session, context, query.planFor(context.schema()), options);
+        Execution execution =
+                query.planFor(context.schema()).start(context.execution(new Object[0]));
+        return new RowSource() {
+            @Override
+            public @Nullable Object @Nullable [] next() {
+                return execution.next();
+            }
+
+            @Override
+            public void close() {
+                execution.close();
+            }
+        };
     }
 
     private CompiledPlan planQuery(

@@ -1,6 +1,7 @@
 package io.quorate.tests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.ByteArrayOutputStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HexFormat;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.postgresql.PGConnection;
@@ -84,6 +86,42 @@ class CopyTest {
                                     connection,
                                     "COPY (SELECT id FROM copy_csv WHERE v IS NULL) TO STDOUT"))
                     .isEqualTo("2\n");
+        }
+    }
+
+    @Test
+    void aChangeThatIsCopiedOutRunsAgainAfterAConflict() throws Exception {
+        try (Connection client = cluster.connect();
+                Connection holder = cluster.connect()) {
+            createTable(client, "copy_changed");
+            Rows.execute(client, "INSERT INTO copy_changed VALUES (1, 'a'), (2, 'b')");
+            Rows.execute(holder, "BEGIN", "UPDATE copy_changed SET v = 'c' WHERE id = 2");
+            String copy = "COPY (UPDATE copy_changed SET v = v || '!' RETURNING *) TO STDOUT";
+            String waits =
+                    "SELECT unnest(pg_blocking_pids(%d))"
+                            .formatted(client.unwrap(PGConnection.class).getBackendPID());
+            FutureTask<String> result = new FutureTask<>(() -> copiedOut(client, copy));
+            Thread.ofVirtual().start(result);
+            while (!result.isDone() && Rows.query(holder, waits).isEmpty()) {
+                Thread.yield();
+            }
+            Rows.execute(holder, "COMMIT");
+            assertThat(result.get()).isEqualTo("1\ta!\n2\tc!\n");
+            assertThat(Rows.query(holder, "SELECT v FROM copy_changed ORDER BY id"))
+                    .containsExactly("a!", "c!");
+        }
+    }
+
+    @Test
+    void anInsertThatIsCopiedOutReportsItsDuplicate() throws SQLException {
+        try (Connection client = cluster.connect()) {
+            createTable(client, "copy_inserted");
+            Rows.execute(client, "INSERT INTO copy_inserted VALUES (1)", "BEGIN");
+            String copy = "COPY (INSERT INTO copy_inserted VALUES (1) RETURNING id) TO STDOUT";
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(() -> copiedOut(client, copy))
+                    .extracting(SQLException::getSQLState)
+                    .isEqualTo("23505");
         }
     }
 
