@@ -2,12 +2,20 @@ package io.quorate.tests.sim.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.common.env.Promise;
+import io.quorate.region.command.CheckTxnStatusCommand;
+import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /// FOR UPDATE in autocommit statements and across the loss of a leader.
 class RowLocksTest {
@@ -52,6 +60,28 @@ class RowLocksTest {
         assertThat(cluster.within(Duration.ofSeconds(30), taker)).isEqualTo("1");
         cluster.machine(1).resume();
         assertThat(a.query("COMMIT")).isEqualTo("ERROR 40001");
+    }
+
+    @Test
+    void theLogNamesTheTransactionWhoseLockExpired() {
+        Timestamp holder = new Timestamp(Long.parseLong(a.query("SELECT txid_current()")));
+        Logger logger = (Logger) LoggerFactory.getLogger(CheckTxnStatusCommand.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        Level before = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            cluster.machine(1).pause();
+            cluster.within(Duration.ofSeconds(30), b.start("DELETE FROM job WHERE id = 1"));
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(before);
+        }
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.startsWith("lock expired") && line.contains("=" + holder));
     }
 
     @Test
