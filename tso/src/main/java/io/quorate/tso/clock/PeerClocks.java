@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the other nodes' wall clocks every second, and takes their median for the cluster's wall time. Of two middle
-/// values it takes the earlier, so a minority of wrong clocks never moves the time ahead: timestamps cannot go back.
+/// Reads the other nodes' wall clocks every second. The cluster's wall time is the latest that a majority of all members
+/// has reached, which is the median if all are heard. So a minority of wrong clocks never moves the time ahead, whoever is
+/// heard first: timestamps cannot go back.
 ///
 /// Readings are carried forward by this node's monotonic clock, so a step of its own wall clock changes none.
 public final class PeerClocks implements AutoCloseable {
@@ -172,16 +173,17 @@ public final class PeerClocks implements AutoCloseable {
         long nanos = env.clock().nanos();
         List<Long> times =
                 clocks(nanos).values().stream().map(Reading::wallMillis).sorted().toList();
-        if (times.size() < 2 || times.size() <= directory.members().size() / 2) {
+        int majority = directory.members().size() / 2 + 1;
+        if (times.size() < Math.max(2, majority)) {
             median = null;
             return;
         }
-        long middle = times.get((times.size() - 1) / 2);
+        long middle = times.get(times.size() - majority);
         long agreeing =
                 times.stream()
                         .filter(time -> Math.abs(time - middle) <= ClockHistory.TOLERANCE_MILLIS)
                         .count();
-        Source source = agreeing > times.size() / 2 ? Source.MAJORITY : Source.DISPUTED;
+        Source source = agreeing >= majority ? Source.MAJORITY : Source.DISPUTED;
         median = new ClockReading(nanos, middle, source);
     }
 
