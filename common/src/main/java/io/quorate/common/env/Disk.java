@@ -32,7 +32,7 @@ public interface Disk {
     /// Takes the directory for this process. Throws IOException if another process has it.
     Closeable lock(String path) throws IOException;
 
-    /// How many more bytes there is room for, as far as one can tell.
+    /// How many more bytes there is room for; [Long#MAX_VALUE] if it is unknown.
     long freeBytes();
 
     /// The size of the file system; [Long#MAX_VALUE] if it is unknown.

@@ -110,7 +110,9 @@ public final class MachineDisk implements Disk {
 
     @Override
     public long freeBytes() {
-        return root.toFile().getUsableSpace();
+        // A file system without a size, such as ramfs, reports no free space either.
+        long bytes = root.toFile().getUsableSpace();
+        return bytes == 0 && totalBytes() == Long.MAX_VALUE ? Long.MAX_VALUE : bytes;
     }
 
     @Override

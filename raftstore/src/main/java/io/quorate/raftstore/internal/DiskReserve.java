@@ -33,6 +33,9 @@ public final class DiskReserve {
     /// With so many reserves available, no ballast is written; with twice as many, it is deleted.
     private static final int AMPLE_RESERVES = 16;
 
+    /// The ballast never grows into the last so many free reserves. Other nodes may share the disk, and cannot count it.
+    private static final int FREE_RESERVES_MIN = 3;
+
     private static final int BLOCK_BYTES = 1 << 20;
     private static final int BLOCKS_PER_UPDATE = 32;
 
@@ -137,8 +140,8 @@ public final class DiskReserve {
             keepWorkingRoom(reserve, free);
         } else if (available > 2 * AMPLE_RESERVES * reserve) {
             shrinkBallast(0);
-        } else if (available < AMPLE_RESERVES * reserve && ballastBytes < reserve) {
-            growBallast(reserve);
+        } else if (available < AMPLE_RESERVES * reserve) {
+            growBallast(Math.min(reserve, available - FREE_RESERVES_MIN * reserve));
         }
         if (isLow != wasLow) {
             if (isLow) {
@@ -196,13 +199,16 @@ public final class DiskReserve {
     }
 
     /// The bytes are random, because some file systems compress. They need no sync.
-    private void growBallast(long reserve) {
-        byte[] block = new byte[(int) Math.min(BLOCK_BYTES, reserve)];
+    private void growBallast(long bytes) {
+        if (bytes <= ballastBytes) {
+            return;
+        }
+        byte[] block = new byte[(int) Math.min(BLOCK_BYTES, bytes)];
         SplittableRandom random = new SplittableRandom(ballastBytes);
         try (DiskFile file = disk.open(BALLAST)) {
             long size = file.size();
-            for (int blocks = 0; blocks < BLOCKS_PER_UPDATE && size < reserve; blocks++) {
-                int length = (int) Math.min(block.length, reserve - size);
+            for (int blocks = 0; blocks < BLOCKS_PER_UPDATE && size < bytes; blocks++) {
+                int length = (int) Math.min(block.length, bytes - size);
                 random.nextBytes(block);
                 file.write(ByteBuffer.wrap(block, 0, length), size);
                 size += length;

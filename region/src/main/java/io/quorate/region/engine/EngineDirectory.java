@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import io.quorate.common.env.MachineDisk;
 import io.quorate.common.env.PrivateFiles;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -39,7 +40,7 @@ public final class EngineDirectory {
     }
 
     long freeBytes() {
-        return directory.toFile().getUsableSpace();
+        return new MachineDisk(directory).freeBytes();
     }
 
     /// For an SST that is about to be ingested.
