@@ -307,6 +307,8 @@ public final class RocksEngine implements StorageEngine {
             for (ColumnFamilyHandle family : families) {
                 merger.merge(family, isLoading);
             }
+            // Idle iterators keep the replaced files.
+            freeIdle();
         } catch (RocksDBException e) {
             if (!isStopping) {
                 throw failed("compact", e);

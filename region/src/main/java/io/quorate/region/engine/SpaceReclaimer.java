@@ -1,6 +1,8 @@
 package io.quorate.region.engine;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.region.api.EngineSnapshot;
+import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.StorageEngine.Family;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -23,6 +26,9 @@ import org.rocksdb.TableProperties;
 final class SpaceReclaimer implements AutoCloseable {
     /// Less is not worth rewriting the files around it.
     private static final long GARBAGE_BYTES_MIN = 256 << 10;
+
+    /// After a restart, a file's deletions are compacted if they are this part of the records that they overlap.
+    private static final int DELETED_SHARE = 8;
 
     private final RocksEngine engine;
     private final RocksDB db;
@@ -145,21 +151,75 @@ final class SpaceReclaimer implements AutoCloseable {
                         || engine.storedBytes(first.family(), gapStart, gapEnd) < gapBytes);
     }
 
-    /// What an earlier process did not get to shows as files with range tombstones, or with mostly deletions.
+    /// What an earlier process did not get to shows as files with range tombstones, or with mostly deletions. A flushed
+    /// file may span all keys, so its range alone does not say what is worth rewriting.
     private void findTombstones(Family family) throws RocksDBException {
         ColumnFamilyHandle handle = engine.handle(family);
         Map<String, TableProperties> properties = db.getPropertiesOfAllTables(handle);
-        for (LevelMetaData level : db.getColumnFamilyMetaData(handle).levels()) {
-            for (SstFileMetaData file : level.files()) {
-                TableProperties table =
-                        properties.get(Path.of(file.path(), file.fileName()).toString());
-                if (table != null
-                        && (table.getNumRangeDeletions() > 0
-                                || 2 * table.getNumDeletions() > table.getNumEntries())) {
-                    ByteSlice last = ByteSlice.wrap(file.largestKey());
-                    add(family, ByteSlice.wrap(file.smallestKey()), last.successor(), false);
+        List<LevelMetaData> levels =
+                db.getColumnFamilyMetaData(handle).levels().stream()
+                        .filter(level -> !level.files().isEmpty())
+                        .toList();
+        List<SstFileMetaData> files =
+                levels.stream().flatMap(level -> level.files().stream()).toList();
+        List<KeyRange> withDeletedRanges = new ArrayList<>();
+        for (SstFileMetaData file : files) {
+            TableProperties table = propertiesOf(file, properties);
+            if (table == null) {
+                continue;
+            }
+            KeyRange range = rangeOf(file);
+            if (table.getNumRangeDeletions() > 0) {
+                withDeletedRanges.add(range);
+            }
+            long deletions = table.getNumDeletions() - table.getNumRangeDeletions();
+            if (2 * deletions > table.getNumEntries()
+                    && deletions * DELETED_SHARE >= entriesAround(range, files, properties)) {
+                add(family, range.start(), endOf(file), false);
+            }
+        }
+        for (LevelMetaData level : levels) {
+            boolean isBottom = level.level() > 0 && level.level() == levels.getLast().level();
+            findDeletedFiles(family, level.files(), withDeletedRanges, isBottom ? 1 : 0);
+        }
+    }
+
+    /// @param neighbours so many files on either side are taken along: a deleted range ends in them
+    private void findDeletedFiles(
+            Family family, List<SstFileMetaData> level, List<KeyRange> suspected, int neighbours) {
+        try (EngineSnapshot now = engine.snapshot()) {
+            for (int i = 0; i < level.size(); i++) {
+                KeyRange range = rangeOf(level.get(i));
+                if (suspected.stream().anyMatch(each -> !each.intersect(range).isEmpty())
+                        && now.countBytes(family, range.start(), range.end(), 1) == 0) {
+                    SstFileMetaData first = level.get(Math.max(0, i - neighbours));
+                    SstFileMetaData last = level.get(Math.min(level.size() - 1, i + neighbours));
+                    add(family, ByteSlice.wrap(first.smallestKey()), endOf(last), false);
                 }
             }
         }
+    }
+
+    private static long entriesAround(
+            KeyRange range, List<SstFileMetaData> files, Map<String, TableProperties> properties) {
+        return files.stream()
+                .filter(file -> !rangeOf(file).intersect(range).isEmpty())
+                .map(file -> propertiesOf(file, properties))
+                .mapToLong(table -> table == null ? 0 : table.getNumEntries())
+                .sum();
+    }
+
+    /// Null for a file that was written after the properties were read.
+    private static @Nullable TableProperties propertiesOf(
+            SstFileMetaData file, Map<String, TableProperties> properties) {
+        return properties.get(Path.of(file.path(), file.fileName()).toString());
+    }
+
+    private static KeyRange rangeOf(SstFileMetaData file) {
+        return new KeyRange(ByteSlice.wrap(file.smallestKey()), endOf(file));
+    }
+
+    private static ByteSlice endOf(SstFileMetaData file) {
+        return ByteSlice.wrap(file.largestKey()).successor();
     }
 }

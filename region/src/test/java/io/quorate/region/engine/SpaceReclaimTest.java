@@ -62,6 +62,33 @@ final class SpaceReclaimTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFewDeletionsBeforeARestartDoNotRewriteEverything(boolean deletesRanges) {
+        List<File> loaded;
+        try (RocksEngine engine = open()) {
+            // Too few files to be merged.
+            ingest(engine, 0, KEYS, KEYS / 2);
+            loaded = files();
+            for (int number : List.of(0, KEYS - 1)) {
+                if (deletesRanges) {
+                    engine.deleteRange(Family.WRITE, key(number), key(number + 1));
+                } else {
+                    EngineBatch batch = new EngineBatch();
+                    batch.delete(Family.WRITE, key(number));
+                    engine.write(batch);
+                }
+            }
+            engine.flush();
+        }
+        try (RocksEngine engine = open()) {
+            engine.reclaimSpace();
+            assertThat(engine.hasGarbage()).isFalse();
+            assertHolds(engine, IntStream.range(1, KEYS - 1));
+        }
+        assertThat(loaded).allMatch(File::exists);
+    }
+
     @Test
     void aDiscardedRangeThatIsFilledAgainKeepsItsFiles() {
         try (RocksEngine engine = open()) {
