@@ -13,7 +13,8 @@ import java.util.Set;
 /// Slows password guessing down by the client's address. Thread-safe.
 ///
 /// An attempt waits before its password is checked, so neither parallel attempts nor a short timeout gain anything. Many
-/// applications may share an address, so a user whose last attempt from it succeeded is exempt.
+/// applications may share an address, so a user whose last attempt from it succeeded is exempt. Users who keep failing,
+/// like a pool with an old password, wait in a queue of their own, so that they cannot crowd the others out.
 public final class LoginThrottle {
     private static final int FREE_FAILURES = 5;
     private static final long FIRST_DELAY_NANOS = 62_500_000L;
@@ -22,6 +23,7 @@ public final class LoginThrottle {
     private static final long FORGET_NANOS = 60_000_000_000L;
     private static final int ADDRESSES_MAX = 10_000;
     private static final int USERS_PER_ADDRESS_MAX = 64;
+    private static final int FAILING_USERS_MAX = 16;
 
     private final Env env;
 
@@ -30,9 +32,75 @@ public final class LoginThrottle {
 
     private static final class Source {
         final Set<String> knownUsers = new HashSet<>();
-        int failures;
-        long failedNanos;
-        long lastTurnNanos;
+
+        /// By the hash of the name, which may be long. Who failed longest ago comes first.
+        final SequencedMap<Integer, Integer> failuresByUser = new LinkedHashMap<>();
+
+        /// For users who have used up their free failures. Counts all failures.
+        final Turns repeated = new Turns();
+
+        /// For the other users. Counts only their failures.
+        final Turns first = new Turns();
+
+        Turns turnsOf(String user) {
+            int failures = failuresByUser.getOrDefault(user.hashCode(), 0);
+            return failures < FREE_FAILURES ? first : repeated;
+        }
+
+        void failed(String user, long now) {
+            if (repeated.isForgotten(now)) {
+                failuresByUser.clear();
+            }
+            knownUsers.remove(user);
+            repeated.failed(now);
+            int failures = failuresByUser.getOrDefault(user.hashCode(), 0);
+            if (failures < FREE_FAILURES) {
+                first.failed(now);
+            }
+            failuresByUser.putLast(user.hashCode(), Math.min(failures + 1, FREE_FAILURES));
+            if (failuresByUser.size() > FAILING_USERS_MAX) {
+                failuresByUser.pollFirstEntry();
+            }
+        }
+    }
+
+    /// A queue of attempts, spaced by the number of recent failures.
+    private static final class Turns {
+        private int failures;
+        private long failedNanos;
+        private long lastTurnNanos;
+
+        boolean isForgotten(long now) {
+            return failures == 0 || now - failedNanos > FORGET_NANOS;
+        }
+
+        void failed(long now) {
+            if (isForgotten(now)) {
+                failures = 0;
+            }
+            if (failures == 0 || now - lastTurnNanos > 0) {
+                lastTurnNanos = now;
+            }
+            failures = Math.min(failures + 1, FREE_FAILURES + DOUBLINGS_MAX);
+            failedNanos = now;
+        }
+
+        /// Returns how long to wait.
+        long reserve(long now) {
+            if (failures < FREE_FAILURES || isForgotten(now)) {
+                return 0;
+            }
+            long spacingNanos = FIRST_DELAY_NANOS << (failures - FREE_FAILURES);
+            long waitNanos = Math.max(0, lastTurnNanos + spacingNanos - now);
+            if (waitNanos > WAIT_NANOS_MAX) {
+                throw new QuorateException(
+                                ErrorCode.TOO_MANY_CONNECTIONS,
+                                "too many failed logins from your address")
+                        .withHint("Try again in a few seconds.");
+            }
+            lastTurnNanos = now + waitNanos;
+            return waitNanos;
+        }
     }
 
     public LoginThrottle(Env env) {
@@ -52,41 +120,21 @@ public final class LoginThrottle {
         if (sources.size() > ADDRESSES_MAX) {
             sources.pollFirstEntry();
         }
-        if (succeeded) {
-            if (source.knownUsers.size() < USERS_PER_ADDRESS_MAX) {
-                source.knownUsers.add(user);
-            }
+        if (!succeeded) {
+            source.failed(user, env.clock().nanos());
             return;
         }
-        long now = env.clock().nanos();
-        if (source.failures == 0 || now - source.failedNanos > FORGET_NANOS) {
-            source.failures = 0;
-            source.lastTurnNanos = now;
+        source.failuresByUser.remove(user.hashCode());
+        if (source.knownUsers.size() < USERS_PER_ADDRESS_MAX) {
+            source.knownUsers.add(user);
         }
-        source.knownUsers.remove(user);
-        source.failures = Math.min(source.failures + 1, FREE_FAILURES + DOUBLINGS_MAX);
-        source.failedNanos = now;
     }
 
     private synchronized long reserve(SocketAddress client, String user) {
         Source source = sources.get(hostOf(client));
-        long now = env.clock().nanos();
-        if (source == null
-                || source.failures < FREE_FAILURES
-                || now - source.failedNanos > FORGET_NANOS
-                || source.knownUsers.contains(user)) {
-            return 0;
-        }
-        long spacingNanos = FIRST_DELAY_NANOS << (source.failures - FREE_FAILURES);
-        long waitNanos = Math.max(0, source.lastTurnNanos + spacingNanos - now);
-        if (waitNanos > WAIT_NANOS_MAX) {
-            throw new QuorateException(
-                            ErrorCode.TOO_MANY_CONNECTIONS,
-                            "too many failed logins from your address")
-                    .withHint("Try again in a few seconds.");
-        }
-        source.lastTurnNanos = now + waitNanos;
-        return waitNanos;
+        return source == null || source.knownUsers.contains(user)
+                ? 0
+                : source.turnsOf(user).reserve(env.clock().nanos());
     }
 
     private static Object hostOf(SocketAddress client) {

@@ -64,6 +64,30 @@ class LoginThrottleTest {
         assertThat(ends).filteredOn("checked"::equals).hasSizeBetween(4, 6);
     }
 
+    @Test
+    void aPoolWithAnOldPasswordDoesNotLockOtherUsersOfItsAddressOut() {
+        for (int i = 0; i < 20; i++) {
+            world.env().tasks().start("pool", () -> failForever("old"));
+        }
+        world.runFor(Duration.ofSeconds(10));
+        assertThat(attempt("127.0.0.1", "admin", true)).isLessThan(SECOND * 2);
+        world.runFor(Duration.ofMinutes(2));
+        attempt("127.0.0.1", "shop", false);
+        assertThat(attempt("127.0.0.1", "shop", true)).isLessThan(SECOND / 100);
+    }
+
+    private void failForever(String user) {
+        while (true) {
+            try {
+                throttle.awaitTurn(from("127.0.0.1"), user);
+                throttle.record(from("127.0.0.1"), user, false);
+            } catch (QuorateException refused) {
+                assertThat(refused.code().sqlState()).isEqualTo("53300");
+            }
+            world.env().tasks().sleepNanos(SECOND / 4);
+        }
+    }
+
     /// The simulated time that it waited.
     private long attempt(String host, String user, boolean isRight) {
         long began = world.nowNanos();
@@ -77,6 +101,6 @@ class LoginThrottleTest {
     }
 
     private InetSocketAddress from(String host) {
-        return new InetSocketAddress(InetAddress.ofLiteral(host), ++port);
+        return new InetSocketAddress(InetAddress.ofLiteral(host), ++port % 65_536);
     }
 }
