@@ -7,6 +7,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,6 +90,8 @@ final class FaultyNetwork {
             }
             Promise<CallResult<R>> result = new Promise<>();
             Cancellation handling = new Cancellation();
+            RoundTrips waited = new RoundTrips();
+            Supplier<R> handle = () -> waited.call(() -> handler.handle(node, request));
             Runnable broken =
                     () -> result.complete(new CallResult.NoAnswer<>("the connection broke"));
             unanswered.add(broken);
@@ -97,12 +100,7 @@ final class FaultyNetwork {
                     service.name(),
                     () -> {
                         CallResult<R> reply =
-                                answer(
-                                        service,
-                                        () ->
-                                                handling.call(
-                                                        target.env(),
-                                                        () -> handler.handle(node, request)));
+                                answer(service, () -> handling.call(target.env(), handle));
                         target.threads.checkpoint();
                         if (target.reaches(this)) {
                             result.complete(reply);
@@ -115,6 +113,7 @@ final class FaultyNetwork {
                                 result,
                                 timeoutNanos,
                                 () -> handling.cancel("the caller gave up"));
+                RoundTrips.add(waited.count());
                 return reply != null
                         ? reply
                         : new CallResult.NoAnswer<>(to + " does not answer in time");

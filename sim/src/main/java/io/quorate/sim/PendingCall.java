@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 
 /// A call somebody waits for. The first outcome counts; what comes after the caller's patience ended
 /// is ignored.
@@ -10,6 +11,7 @@ final class PendingCall<R> {
     private final SimPort caller;
     private final Promise<CallResult<R>> result = new Promise<>();
     private final Cancellation handling = new Cancellation();
+    private final RoundTrips roundTrips = new RoundTrips();
 
     PendingCall(SimPort caller) {
         this.caller = caller;
@@ -26,6 +28,11 @@ final class PendingCall<R> {
     /// Ends the work of its handler.
     Cancellation handling() {
         return handling;
+    }
+
+    /// What its handler waited for.
+    RoundTrips roundTrips() {
+        return roundTrips;
     }
 
     void answered(R reply) {

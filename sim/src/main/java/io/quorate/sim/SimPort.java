@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.RoundTrips;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The network as one life of a machine sees it.
@@ -67,6 +69,7 @@ final class SimPort implements Network {
         network.request(to, service, request, call);
         CallResult<R> result =
                 Network.await(env, call.result(), timeoutNanos, () -> network.giveUp(to, call));
+        RoundTrips.add(call.roundTrips().count());
         return result != null
                 ? result
                 : new CallResult.NoAnswer<>("no answer from " + to + " in time");
@@ -89,8 +92,11 @@ final class SimPort implements Network {
                 .start(
                         service.name(),
                         () -> {
-                            R reply =
-                                    call.handling().call(env, () -> handler.handle(from, request));
+                            Supplier<R> handling =
+                                    () ->
+                                            call.handling()
+                                                    .call(env, () -> handler.handle(from, request));
+                            R reply = call.roundTrips().call(handling);
                             unanswered.remove(call);
                             network.reply(node(), service, reply, call);
                         });

@@ -126,12 +126,13 @@ public final class Cancellation {
             return true;
         }
         Promise<Optional<RuntimeException>> end = new Promise<>();
+        RoundTrips fork = RoundTrips.fork();
         env.tasks()
                 .start(
                         name,
                         () -> {
                             try {
-                                body.run();
+                                fork.run(body);
                                 end.complete(Optional.empty());
                             } catch (RuntimeException | Error failure) {
                                 end.complete(Optional.of(InternalErrors.ofStatement(failure)));
@@ -145,6 +146,7 @@ public final class Cancellation {
                             }
                         });
         Optional<RuntimeException> failure = end.awaitUnlessCancelled();
+        fork.join();
         if (failure != null && failure.isPresent()) {
             throw failure.get();
         }

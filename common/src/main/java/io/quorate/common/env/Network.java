@@ -40,7 +40,8 @@ public interface Network {
     <M> void listen(Topic<M> topic, Receiver<M> receiver);
 
     /// Calls another node, or this one, and waits at most `timeoutNanos`. Where the caller's work is
-    /// [cancelled][Cancellation] the handler's is too, if word gets there, and has a moment left to answer.
+    /// [cancelled][Cancellation] the handler's is too, if word gets there, and has a moment left to answer. The
+    /// [RoundTrips] that the handler waited for are added to the caller's.
     <Q, R> CallResult<R> call(NodeId to, Service<Q, R> service, Q request, long timeoutNanos);
 
     /// How every network waits for what comes of a call; null if nothing does in time.

@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.GroupStatus;
@@ -72,6 +73,7 @@ public final class GroupHandle implements LocalGroup {
 
     private Promise<ReadResult> read(boolean anywhere) {
         Promise<ReadResult> promise = new Promise<>();
+        RoundTrips.add(status.voters().size() > 1 ? 1 : 0);
         loop.post(new LoopEvent.ReadAsked(replica, anywhere, promise));
         if (loop.isStopped()) {
             promise.complete(new ReadResult.NotLeader(null));

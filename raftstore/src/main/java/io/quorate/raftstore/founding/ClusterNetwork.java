@@ -3,6 +3,7 @@ package io.quorate.raftstore.founding;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.RoundTrips;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -42,6 +43,7 @@ final class ClusterNetwork implements Network {
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         if (!to.equals(self)) {
             calls.increment();
+            RoundTrips.add(1);
         }
         return outer.call(to, own(service), request, timeoutNanos);
     }

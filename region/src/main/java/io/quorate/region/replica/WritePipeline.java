@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupStatus;
@@ -418,6 +419,7 @@ final class WritePipeline {
         }
 
         private RegionReply replyAfter(Promise<ProposeResult> proposal, Judged judged) {
+            RoundTrips.add(group.status().voters().size() > 1 ? 1 : 0);
             return switch (proposal.await(context.env(), deadline.leftNanos())) {
                 case null -> new RegionError.Undetermined();
                 case ProposeResult.Applied applied -> replyAfter(applied, judged);

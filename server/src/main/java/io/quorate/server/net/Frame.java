@@ -28,7 +28,11 @@ sealed interface Frame {
 
     record Call(long id, String service, ByteSlice request) implements Frame {}
 
-    record Reply(long id, ByteSlice reply) implements Frame {}
+    /// @param roundTrips that the handler waited for; 0 towards a release before [#COUNTING_VERSION]
+    record Reply(long id, long roundTrips, ByteSlice reply) implements Frame {
+        /// A release that supports this cluster version reads replies with round trips.
+        static final int COUNTING_VERSION = 3;
+    }
 
     /// The call got no answer, and will not.
     record Failed(long id, String why, boolean ran) implements Frame {}
@@ -84,8 +88,11 @@ sealed interface Frame {
                 out.putString(call.service());
             }
             case Reply reply -> {
-                out.putByte(2);
+                out.putByte(reply.roundTrips() == 0 ? 2 : 6);
                 out.putVarLong(reply.id());
+                if (reply.roundTrips() != 0) {
+                    out.putVarLong(reply.roundTrips());
+                }
             }
             case Failed failed -> {
                 out.putByte(3);
@@ -123,10 +130,11 @@ sealed interface Frame {
                                 new VersionRange(in.getByte(), newest));
             }
             case 1 -> new Call(in.getVarLong(), in.getString(), in.getRaw(in.remaining()));
-            case 2 -> new Reply(in.getVarLong(), in.getRaw(in.remaining()));
+            case 2 -> new Reply(in.getVarLong(), 0, in.getRaw(in.remaining()));
             case 3 -> new Failed(in.getVarLong(), in.getString(), in.getBoolean());
             case 4 -> new Message(in.getString(), in.getRaw(in.remaining()));
             case 5 -> new Refused(in.getString());
+            case 6 -> new Reply(in.getVarLong(), in.getVarLong(), in.getRaw(in.remaining()));
             default -> throw new CorruptBytes("frame kind " + kind);
         };
     }

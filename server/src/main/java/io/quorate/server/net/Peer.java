@@ -41,7 +41,7 @@ final class Peer {
     private record Link(
             @Nullable Channel channel,
             String why,
-            Map<Long, Promise<CallResult<ByteSlice>>> open) {}
+            Map<Long, Promise<CallResult<Frame.Reply>>> open) {}
 
     Peer(NodeId id, InetSocketAddress address, Dialer dialer, Frame.Hello hello) {
         this.id = id;
@@ -54,7 +54,7 @@ final class Peer {
         return address;
     }
 
-    CallResult<ByteSlice> call(Env env, String service, ByteSlice request, long timeoutNanos) {
+    CallResult<Frame.Reply> call(Env env, String service, ByteSlice request, long timeoutNanos) {
         Link connected = link().await(env, timeoutNanos);
         if (connected == null) {
             return new CallResult.NotSent<>("no connection to " + id + " in time");
@@ -67,13 +67,13 @@ final class Peer {
             return new CallResult.NotSent<>("the send queue to " + id + " is full");
         }
         long callId = nextCall.incrementAndGet();
-        Promise<CallResult<ByteSlice>> answer = new Promise<>();
+        Promise<CallResult<Frame.Reply>> answer = new Promise<>();
         connected.open().put(callId, answer);
         if (!channel.isActive()) {
             answer.complete(new CallResult.NoAnswer<>("connection to " + id + " closed"));
         }
         Outbox.of(channel).send(new Frame.Call(callId, service, request));
-        CallResult<ByteSlice> result =
+        CallResult<Frame.Reply> result =
                 Network.await(
                         env,
                         answer,
@@ -144,7 +144,7 @@ final class Peer {
 
     private Promise<Link> open() {
         Promise<Link> opened = new Promise<>();
-        Map<Long, Promise<CallResult<ByteSlice>>> calls = new ConcurrentHashMap<>();
+        Map<Long, Promise<CallResult<Frame.Reply>>> calls = new ConcurrentHashMap<>();
         dialer.dial(
                 address,
                 new Outgoing(calls),
@@ -182,9 +182,9 @@ final class Peer {
 
     /// Takes the replies to this node's calls.
     private final class Outgoing extends FrameHandler {
-        private final Map<Long, Promise<CallResult<ByteSlice>>> calls;
+        private final Map<Long, Promise<CallResult<Frame.Reply>>> calls;
 
-        private Outgoing(Map<Long, Promise<CallResult<ByteSlice>>> calls) {
+        private Outgoing(Map<Long, Promise<CallResult<Frame.Reply>>> calls) {
             this.calls = calls;
         }
 
@@ -196,8 +196,7 @@ final class Peer {
                 log.warn("peer reachable node={} address={}", id, channel.remoteAddress());
             }
             switch (frame) {
-                case Frame.Reply reply ->
-                        complete(reply.id(), new CallResult.Answered<>(reply.reply()));
+                case Frame.Reply reply -> complete(reply.id(), new CallResult.Answered<>(reply));
                 case Frame.Failed failed ->
                         complete(
                                 failed.id(),
@@ -219,8 +218,8 @@ final class Peer {
                                     new CallResult.NoAnswer<>("connection to " + id + " broke")));
         }
 
-        private void complete(long callId, CallResult<ByteSlice> result) {
-            Promise<CallResult<ByteSlice>> answer = calls.remove(callId);
+        private void complete(long callId, CallResult<Frame.Reply> result) {
+            Promise<CallResult<Frame.Reply>> answer = calls.remove(callId);
             if (answer != null) {
                 answer.complete(result);
             }

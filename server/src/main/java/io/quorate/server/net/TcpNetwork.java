@@ -21,6 +21,7 @@ import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.scheduler.Scheduler;
 import io.quorate.pgwire.EventLoops;
 import java.net.InetAddress;
@@ -133,7 +134,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         loops = new EventLoops(scheduler);
         dialer = new Dialer(loops.group(), resolver, heartbeat, tls);
         setPeers(others);
-        Frame pong = new Frame.Reply(Frame.NO_CALL, ByteSlice.EMPTY);
+        Frame pong = new Frame.Reply(Frame.NO_CALL, 0, ByteSlice.EMPTY);
         try {
             listener =
                     new ServerBootstrap()
@@ -220,9 +221,12 @@ public final class TcpNetwork implements Network, AutoCloseable {
             return new CallResult.NotSent<>(OVERSIZED);
         }
         return switch (peer.call(env(), service.name(), bytes, timeoutNanos)) {
-            case CallResult.Answered<ByteSlice> answered -> decodeReply(service, answered.reply());
-            case CallResult.NotSent<ByteSlice> notSent -> new CallResult.NotSent<>(notSent.why());
-            case CallResult.NoAnswer<ByteSlice> none -> new CallResult.NoAnswer<>(none.why());
+            case CallResult.Answered<Frame.Reply>(Frame.Reply reply) -> {
+                RoundTrips.add(reply.roundTrips());
+                yield decodeReply(service, reply.reply());
+            }
+            case CallResult.NotSent<Frame.Reply> notSent -> new CallResult.NotSent<>(notSent.why());
+            case CallResult.NoAnswer<Frame.Reply> none -> new CallResult.NoAnswer<>(none.why());
         };
     }
 
@@ -336,6 +340,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
         private final Map<Long, Cancellation> answering = new ConcurrentHashMap<>();
 
         private @Nullable NodeId from;
+        private boolean readsRoundTrips;
 
         @Override
         void frame(Channel channel, Frame frame) {
@@ -374,6 +379,7 @@ public final class TcpNetwork implements Network, AutoCloseable {
                                 .formatted(sender(hello), hello.target(), node));
             } else {
                 from = hello.node() == Frame.GUEST ? node : new NodeId(hello.node());
+                readsRoundTrips = hello.versions().newest() >= Frame.Reply.COUNTING_VERSION;
                 strangers.remove(channel);
             }
         }
@@ -418,12 +424,13 @@ public final class TcpNetwork implements Network, AutoCloseable {
                             });
         }
 
-        private static Frame reply(Served<?, ?> target, NodeId sender, Frame.Call call) {
+        private Frame reply(Served<?, ?> target, NodeId sender, Frame.Call call) {
             try {
-                ByteSlice reply = target.answer(sender, call.request());
+                RoundTrips waited = new RoundTrips();
+                ByteSlice reply = waited.call(() -> target.answer(sender, call.request()));
                 return isOversized(call.service(), reply)
                         ? new Frame.Failed(call.id(), OVERSIZED, true)
-                        : new Frame.Reply(call.id(), reply);
+                        : new Frame.Reply(call.id(), readsRoundTrips ? waited.count() : 0, reply);
             } catch (RuntimeException | StackOverflowError failure) {
                 log.error("handler failed service={}", call.service(), failure);
                 return new Frame.Failed(call.id(), "%.1000s".formatted(failure), true);

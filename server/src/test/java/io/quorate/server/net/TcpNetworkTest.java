@@ -14,6 +14,7 @@ import io.quorate.common.env.Network;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Turns;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -231,6 +232,24 @@ final class TcpNetworkTest {
         assertThat(answerTo(called, newest + 1, newest + 2).toString())
                 .contains("Refused", "upgrade the older node");
         assertThat(answerTo(called, 1, 1).toString()).contains("Refused", "stop all nodes");
+    }
+
+    @Test
+    void aReplyCarriesItsHandlersRoundTripsToPeersThatReadThem() throws IOException {
+        TcpNetwork called = open(CALLED, CLUSTER, Map.of());
+        TcpNetwork caller = open(CALLER, CLUSTER, Map.of(CALLED, at(called)));
+        called.serve(
+                Echo.SERVICE,
+                (_, request) -> {
+                    RoundTrips.add(3);
+                    return request;
+                });
+
+        RoundTrips waited = new RoundTrips();
+        assertThat(waited.call(() -> call(caller))).isEqualTo(new CallResult.Answered<>(7L));
+        assertThat(waited.count()).isEqualTo(3);
+        assertThat(answerTo(called, 2, 2))
+                .isEqualTo(new Frame.Reply(1, 0, ByteSlice.wrap(new byte[8])));
     }
 
     /// Sends the hello of another release and a call.

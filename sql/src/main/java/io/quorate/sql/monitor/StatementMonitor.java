@@ -48,11 +48,12 @@ public final class StatementMonitor {
                         StatementWire.SERVICE,
                         (_, request) -> {
                             StatementKey reset = request.reset();
-                            if (reset == null) {
-                                return table.totals();
+                            if (reset != null) {
+                                table.reset(reset);
                             }
-                            table.reset(reset);
-                            return List.of();
+                            return new StatementWire.Reply(
+                                    reset == null ? table.totals() : List.of(),
+                                    env.clusterVersion() >= StatementWire.COUNTING_CLUSTER_VERSION);
                         });
     }
 
@@ -126,7 +127,7 @@ public final class StatementMonitor {
     }
 
     private @Nullable List<StatementTotals> ask(NodeId node, @Nullable StatementKey reset) {
-        CallResult<List<StatementTotals>> result =
+        CallResult<StatementWire.Reply> result =
                 env.network()
                         .call(
                                 node,
@@ -134,8 +135,8 @@ public final class StatementMonitor {
                                 new StatementWire.Request(reset),
                                 CALL_NANOS);
         Cancellation.check();
-        return result instanceof CallResult.Answered<List<StatementTotals>> answered
-                ? answered.reply()
+        return result instanceof CallResult.Answered<StatementWire.Reply> answered
+                ? answered.reply().totals()
                 : null;
     }
 }

@@ -96,6 +96,7 @@ final class StatementTable {
         private final Timing.Builder execution = new Timing.Builder();
         private long rows;
         private long errors;
+        private long roundTrips;
 
         Entry(StatementKey key, String query, long nowNanos) {
             this.key = key;
@@ -116,6 +117,7 @@ final class StatementTable {
             }
             execution.add(run.executionNanos());
             rows += run.rows();
+            roundTrips += run.roundTrips();
             if (nowNanos - planDueNanos < 0 || run.sql().length() > PLANNED_SQL_CHARS_MAX) {
                 return false;
             }
@@ -125,7 +127,14 @@ final class StatementTable {
 
         synchronized StatementTotals totals() {
             return new StatementTotals(
-                    key, query, plan, planning.build(), execution.build(), rows, errors);
+                    key,
+                    query,
+                    plan,
+                    planning.build(),
+                    execution.build(),
+                    rows,
+                    errors,
+                    roundTrips);
         }
     }
 }

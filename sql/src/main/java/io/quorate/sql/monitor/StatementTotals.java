@@ -5,6 +5,7 @@ package io.quorate.sql.monitor;
 /// @param plan a recent one, without constants; empty if there is none
 /// @param execution of those that succeeded
 /// @param rows returned or changed
+/// @param roundTrips between nodes, of those that succeeded
 public record StatementTotals(
         StatementKey key,
         String query,
@@ -12,7 +13,8 @@ public record StatementTotals(
         Timing planning,
         Timing execution,
         long rows,
-        long errors) {
+        long errors,
+        long roundTrips) {
 
     /// With the executions on another node.
     StatementTotals plus(StatementTotals other) {
@@ -23,6 +25,7 @@ public record StatementTotals(
                 planning.plus(other.planning),
                 execution.plus(other.execution),
                 rows + other.rows,
-                errors + other.errors);
+                errors + other.errors,
+                roundTrips + other.roundTrips);
     }
 }

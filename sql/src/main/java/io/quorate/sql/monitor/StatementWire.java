@@ -11,15 +11,23 @@ import org.jspecify.annotations.Nullable;
 
 /// What nodes ask each other about statement statistics, as bytes (docs/internals/rpc.md).
 final class StatementWire {
-    static final Service<Request, List<StatementTotals>> SERVICE =
+    static final Service<Request, Reply> SERVICE =
             new Service<>("statements", new Requests(), new Replies());
 
     private static final int VERSION = 1;
+
+    /// Of a reply with round trips.
+    private static final int COUNTING_VERSION = 2;
+
+    /// From which on replies have round trips.
+    static final int COUNTING_CLUSTER_VERSION = 3;
 
     private StatementWire() {}
 
     /// @param reset the entries to remove; null to list all instead
     record Request(@Nullable StatementKey reset) {}
+
+    record Reply(List<StatementTotals> totals, boolean hasRoundTrips) {}
 
     private static final class Requests implements Codec<Request> {
         @Override
@@ -34,17 +42,17 @@ final class StatementWire {
 
         @Override
         public Request read(ByteReader in) {
-            expectVersion(in);
+            readVersion(in, VERSION);
             return new Request(in.getBoolean() ? readKey(in) : null);
         }
     }
 
-    private static final class Replies implements Codec<List<StatementTotals>> {
+    private static final class Replies implements Codec<Reply> {
         @Override
-        public void write(List<StatementTotals> reply, ByteWriter out) {
-            out.putByte(VERSION);
-            out.putVarInt(reply.size());
-            for (StatementTotals totals : reply) {
+        public void write(Reply reply, ByteWriter out) {
+            out.putByte(reply.hasRoundTrips() ? COUNTING_VERSION : VERSION);
+            out.putVarInt(reply.totals().size());
+            for (StatementTotals totals : reply.totals()) {
                 writeKey(totals.key(), out);
                 out.putString(totals.query());
                 out.putString(totals.plan());
@@ -52,12 +60,15 @@ final class StatementWire {
                 writeTiming(totals.execution(), out);
                 out.putVarLong(totals.rows());
                 out.putVarLong(totals.errors());
+                if (reply.hasRoundTrips()) {
+                    out.putVarLong(totals.roundTrips());
+                }
             }
         }
 
         @Override
-        public List<StatementTotals> read(ByteReader in) {
-            expectVersion(in);
+        public Reply read(ByteReader in) {
+            boolean hasRoundTrips = readVersion(in, COUNTING_VERSION) == COUNTING_VERSION;
             List<StatementTotals> reply = new ArrayList<>();
             for (int left = in.getCount(); left > 0; left--) {
                 reply.add(
@@ -68,9 +79,10 @@ final class StatementWire {
                                 readTiming(in),
                                 readTiming(in),
                                 in.getVarLong(),
-                                in.getVarLong()));
+                                in.getVarLong(),
+                                hasRoundTrips ? in.getVarLong() : 0));
             }
-            return reply;
+            return new Reply(reply, hasRoundTrips);
         }
     }
 
@@ -100,10 +112,11 @@ final class StatementWire {
         return Double.longBitsToDouble(in.getLong());
     }
 
-    private static void expectVersion(ByteReader in) {
+    private static int readVersion(ByteReader in, int newest) {
         int version = in.getByte();
-        if (version != VERSION) {
+        if (version < VERSION || version > newest) {
             throw new CorruptBytes("a message about statements of version " + version);
         }
+        return version;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.sql.session;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Clock;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.access.Principal;
@@ -64,6 +65,7 @@ import org.jspecify.annotations.Nullable;
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
 public final class SqlSession implements Session {
     private final Clock clock;
+    private final RoundTrips roundTrips = new RoundTrips();
     private final StatementMonitor monitor;
     private final Runnable onClose;
     private final SessionMemory memory;
@@ -399,7 +401,7 @@ public final class SqlSession implements Session {
         return new TimedPortal(
                 portal,
                 clock,
-                (nanos, rows) -> {
+                (nanos, rows, waited) -> {
                     PhysicalPlan plan =
                             rows >= 0 && portal instanceof RowPortal ran
                                     ? ran.plan().physical()
@@ -411,7 +413,8 @@ public final class SqlSession implements Session {
                                     plan,
                                     handle.takePlanningNanos(),
                                     nanos,
-                                    rows),
+                                    rows,
+                                    waited),
                             origin);
                 });
     }
@@ -421,8 +424,9 @@ public final class SqlSession implements Session {
     @Override
     public <T> T attend(Supplier<T> request) {
         try {
+            Supplier<T> counted = () -> roundTrips.call(request);
             return memory.statement()
-                    .call(() -> transactions.locks().attend(() -> cancels.attend(request)));
+                    .call(() -> transactions.locks().attend(() -> cancels.attend(counted)));
         } finally {
             memory.endStatements();
             cursors.chargeUnnamed();

@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_stat_statements` for the whole cluster: the columns of PostgreSQL's extension, then `errors` and `plan`. Those
-/// about buffers, the WAL and JIT are 0; exporters select them by name.
+/// `pg_stat_statements` for the whole cluster: the columns of PostgreSQL's extension, then `errors`, `plan` and
+/// `round_trips`. Those about buffers, the WAL and JIT are 0; exporters select them by name.
 public final class StatementsView {
     private static final Shape SHAPE =
             new Shape(Schema.PG_CATALOG, "pg_stat_statements", 13_910, false, columns());
@@ -73,7 +73,8 @@ public final class StatementsView {
                             .set("plans", totals.planning().count())
                             .set("calls", totals.execution().count())
                             .set("rows", totals.rows())
-                            .set("errors", totals.errors());
+                            .set("errors", totals.errors())
+                            .set("round_trips", totals.roundTrips());
             setTiming(row, "plan", totals.planning());
             setTiming(row, "exec", totals.execution());
             if (readsAll || reader.oid() == totals.key().user()) {
@@ -131,6 +132,7 @@ public final class StatementsView {
         }
         add(columns, SqlType.INT8, "errors");
         columns.add(new SystemColumn("plan", SqlType.TEXT, false));
+        add(columns, SqlType.INT8, "round_trips");
         return columns;
     }
 

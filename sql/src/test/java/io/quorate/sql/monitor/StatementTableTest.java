@@ -35,11 +35,13 @@ class StatementTableTest {
             (i < 3 ? table : other).add(run(1, millis[i]));
         }
         ByteWriter wire = new ByteWriter();
-        StatementWire.SERVICE.replies().write(other.totals(), wire);
+        StatementWire.SERVICE.replies().write(new StatementWire.Reply(other.totals(), true), wire);
         var received = StatementWire.SERVICE.replies().read(new ByteReader(wire.toSlice()));
-        assertThat(received).isEqualTo(other.totals());
+        assertThat(received.totals()).isEqualTo(other.totals());
+        assertThat(table.totals().getFirst().plus(received.totals().getFirst()).roundTrips())
+                .isEqualTo(2L * millis.length);
 
-        Timing sum = table.totals().getFirst().plus(received.getFirst()).execution();
+        Timing sum = table.totals().getFirst().plus(received.totals().getFirst()).execution();
         assertThat(
                         new double[] {
                             sum.total(), sum.min(), sum.max(), sum.mean(), sum.standardDeviation()
@@ -47,9 +49,21 @@ class StatementTableTest {
                 .containsExactly(new double[] {40, 2, 9, 5, 2}, within(1e-9));
     }
 
+    @Test
+    void aReplyOfTheOlderVersionHasNoRoundTrips() {
+        table.add(run(1, 1));
+        ByteWriter wire = new ByteWriter();
+        StatementWire.SERVICE.replies().write(new StatementWire.Reply(table.totals(), false), wire);
+        ByteReader in = new ByteReader(wire.toSlice());
+        assertThat(StatementWire.SERVICE.replies().read(in).totals().getFirst().roundTrips())
+                .isZero();
+        in.expectEnd();
+        assertThat(new ByteReader(wire.toSlice()).getByte()).isEqualTo(1);
+    }
+
     private static StatementRun run(long queryId, long millis) {
         return new StatementRun(
-                new StatementKey(10, 5, queryId), "SELECT 1", null, -1, millis * 1_000_000, 1);
+                new StatementKey(10, 5, queryId), "SELECT 1", null, -1, millis * 1_000_000, 1, 2);
     }
 
     private static final class Ticks implements Clock {

@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ public final class SharedRounds<R> {
         if (result == null) {
             return null;
         }
+        RoundTrips.add(mine.roundTrips.count());
         return new Share<>(
                 Check.present(result.orElse(null), "a shared round ends with a result"), position);
     }
@@ -73,7 +75,7 @@ public final class SharedRounds<R> {
         Optional<R> result = Optional.empty();
         try {
             if (mine.previousEnded.awaitUnlessCancelled() != null) {
-                result = Optional.of(round.run(close(mine)));
+                result = Optional.of(mine.roundTrips.call(() -> round.run(close(mine))));
             }
         } finally {
             if (Cancellation.isWanted()) {
@@ -102,6 +104,7 @@ public final class SharedRounds<R> {
         final Promise<Boolean> previousEnded;
         final Promise<Boolean> ended = new Promise<>();
         final Promise<Optional<R>> result = new Promise<>();
+        final RoundTrips roundTrips = new RoundTrips();
         int callers;
 
         Gathering(Promise<Boolean> previousEnded) {

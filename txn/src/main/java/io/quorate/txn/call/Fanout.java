@@ -3,6 +3,7 @@ package io.quorate.txn.call;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.InternalErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +25,10 @@ public final class Fanout {
         work.forEach(task -> slots.add(new Slot<>(task)));
         AtomicInteger next = new AtomicInteger();
         int helpers = Math.min(WIDTH, work.size()) - 1;
-        List<Promise<Boolean>> ended = new ArrayList<>();
+        List<Promise<RoundTrips>> ended = new ArrayList<>();
         for (int i = 0; i < helpers; i++) {
-            Promise<Boolean> end = new Promise<>();
+            RoundTrips fork = RoundTrips.fork();
+            Promise<RoundTrips> end = new Promise<>();
             ended.add(end);
             env.tasks()
                     .start(
@@ -35,14 +37,14 @@ public final class Fanout {
                                     env,
                                     () -> {
                                         try {
-                                            drain(slots, next);
+                                            fork.run(() -> drain(slots, next));
                                         } finally {
-                                            end.complete(true);
+                                            end.complete(fork);
                                         }
                                     }));
         }
         drain(slots, next);
-        ended.forEach(Promise::await);
+        ended.forEach(end -> end.await().join());
         List<T> results = new ArrayList<>(work.size());
         slots.forEach(slot -> results.add(slot.result()));
         return results;

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
@@ -71,6 +72,9 @@ public final class ProgramBatches implements ProgramCursor {
         private long readyBytes;
         private boolean isRunning;
         private @Nullable Throwable failure;
+
+        /// Of the thread that works on it, or did last.
+        private RoundTrips roundTrips = new RoundTrips();
 
         Part(KeyRange range) {
             rest = range;
@@ -210,7 +214,12 @@ public final class ProgramBatches implements ProgramCursor {
             boolean hasRoom = part.readyBytes < AHEAD_BYTES_MAX / PARTS_AT_ONCE;
             if (!part.isRunning && part.rest != null && part.failure == null && hasRoom) {
                 part.isRunning = true;
-                env.tasks().start("run-program", () -> closing.run(env, () -> work(part)));
+                RoundTrips fork = RoundTrips.fork();
+                part.roundTrips = fork;
+                env.tasks()
+                        .start(
+                                "run-program",
+                                () -> fork.run(() -> closing.run(env, () -> work(part))));
             }
         }
     }
@@ -218,6 +227,7 @@ public final class ProgramBatches implements ProgramCursor {
     private static @Nullable Piece take(Part part) {
         Piece batch = part.ready.pollFirst();
         if (batch != null) {
+            part.roundTrips.join();
             part.readyBytes -= batch.result().length();
             return batch;
         }

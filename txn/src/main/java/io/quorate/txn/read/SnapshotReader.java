@@ -3,6 +3,7 @@ package io.quorate.txn.read;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
@@ -288,6 +289,7 @@ public final class SnapshotReader {
     /// As [#page], on a thread of its own. If nobody waits for it, it ends by itself.
     Promise<Fetched> pageAhead(KeyRange range, boolean reverse, int limit) {
         Promise<Fetched> fetched = new Promise<>();
+        RoundTrips fork = RoundTrips.fork();
         calls.env()
                 .tasks()
                 .start(
@@ -296,20 +298,21 @@ public final class SnapshotReader {
                             Page page = null;
                             QuorateException failure = null;
                             try {
-                                page = page(range, reverse, limit);
+                                page = fork.call(() -> page(range, reverse, limit));
                             } catch (RuntimeException | Error thrown) {
                                 failure = InternalErrors.ofStatement(thrown);
                             } finally {
-                                fetched.complete(new Fetched(page, failure));
+                                fetched.complete(new Fetched(page, failure, fork));
                             }
                         });
         return fetched;
     }
 
     /// What came of a page that was fetched ahead: one of both.
-    record Fetched(@Nullable Page got, @Nullable QuorateException failure) {
+    record Fetched(@Nullable Page got, @Nullable QuorateException failure, RoundTrips roundTrips) {
         /// Throws what went wrong.
         Page page() {
+            roundTrips.join();
             if (failure != null) {
                 throw failure;
             }

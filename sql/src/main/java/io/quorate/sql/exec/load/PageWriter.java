@@ -5,6 +5,7 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.InternalErrors;
 import io.quorate.region.api.LoadPage;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -54,7 +55,8 @@ public final class PageWriter implements KeySink {
     /// The error of the page's keys from one on.
     private record Errors(ByteSlice from, @Nullable DuplicateError duplicate) {}
 
-    private record Sent(Promise<Ended> end, List<Errors> errors, long heldBytes) {}
+    private record Sent(
+            Promise<Ended> end, List<Errors> errors, long heldBytes, RoundTrips roundTrips) {}
 
     private record Ended(@Nullable KeyValue duplicate, @Nullable Throwable failure) {}
 
@@ -119,13 +121,15 @@ public final class PageWriter implements KeySink {
     }
 
     private void send() {
-        Sent sent = new Sent(new Promise<>(), errors, heldBytes());
+        List<Errors> ofPage = errors;
+        long heldBytes = heldBytes();
         long bytes = page.bytes() + VERSION_BYTES * pageRows;
         LoadPage full = takeUnsent();
         if (full == null) {
             return;
         }
         awaitAllBut(UNDER_WAY_MAX - 1);
+        Sent sent = new Sent(new Promise<>(), ofPage, heldBytes, RoundTrips.fork());
         memory.take(sent.heldBytes());
         boolean splits = regionBytes >= loader.regionBytesMax() / 2;
         regionBytes = bytes + (splits ? 0 : regionBytes);
@@ -138,10 +142,8 @@ public final class PageWriter implements KeySink {
                 splits
                         ? () -> splitAt(full.first(), earlier, split)
                         : () -> Cancellation.await(split);
-        env.tasks()
-                .start(
-                        "load-page",
-                        Cancellation.shared(env, () -> load(prepare, full, sent.end())));
+        Runnable loading = Cancellation.shared(env, () -> load(prepare, full, sent.end()));
+        env.tasks().start("load-page", () -> sent.roundTrips().run(loading));
     }
 
     private void splitAt(ByteSlice key, List<Sent> earlier, Promise<Boolean> done) {
@@ -168,6 +170,7 @@ public final class PageWriter implements KeySink {
         while (underWay.size() > count) {
             Sent first = underWay.removeFirst();
             Ended ended = Cancellation.await(first.end());
+            first.roundTrips().join();
             memory.release(first.heldBytes());
             if (ended.failure() != null) {
                 throw InternalErrors.ofStatement(ended.failure());

@@ -2,6 +2,7 @@ package io.quorate.sql.session.portal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Clock;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.CopyOutSource;
 import io.quorate.sql.api.Portal;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class TimedPortal implements QueryPortal {
     public interface Listener {
         /// @param rows returned or changed; -1 if the statement failed
-        void finished(long nanos, long rows);
+        void finished(long nanos, long rows, long roundTrips);
     }
 
     private static final long FAILED = -1;
@@ -24,6 +25,7 @@ public final class TimedPortal implements QueryPortal {
     private final Clock clock;
     private final Listener listener;
     private long nanos;
+    private long roundTrips;
     private long rowsFetched;
     private boolean isSuspended;
     private boolean isReported;
@@ -89,6 +91,7 @@ public final class TimedPortal implements QueryPortal {
 
     private <T extends @Nullable Object> T timed(Supplier<T> step) {
         long beganNanos = clock.nanos();
+        long roundTripsBefore = RoundTrips.soFar();
         boolean hasFailed = true;
         try {
             T result = step.get();
@@ -96,6 +99,7 @@ public final class TimedPortal implements QueryPortal {
             return result;
         } finally {
             nanos += clock.nanos() - beganNanos;
+            roundTrips += RoundTrips.soFar() - roundTripsBefore;
             if (hasFailed) {
                 report(FAILED);
             }
@@ -105,7 +109,7 @@ public final class TimedPortal implements QueryPortal {
     private void report(long rows) {
         if (!isReported) {
             isReported = true;
-            listener.finished(nanos, rows);
+            listener.finished(nanos, rows, roundTrips);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.quorate.sql.session.utility;
 
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Clock;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.ddl.resolve.DdlErrors;
@@ -35,18 +37,20 @@ final class Explanations {
     private final CachedPlans cachedPlans;
     private final PrepareStatements prepared;
     private final LongSupplier clock;
+    private final NodeId node;
 
     Explanations(
             SessionScope session,
             RowPortals portals,
             CachedPlans cachedPlans,
             PrepareStatements prepared,
-            Clock clock) {
+            Env env) {
         this.portals = portals;
         this.cachedPlans = cachedPlans;
         this.session = session;
         this.prepared = prepared;
-        this.clock = clock::nanos;
+        this.clock = env.clock()::nanos;
+        this.node = env.node();
     }
 
     /// Null for an option that was not written.
@@ -158,6 +162,7 @@ final class Explanations {
         }
         summary.put("Planning Time", (planned - start) / 1e6);
         if (options.measures()) {
+            long roundTripsBefore = RoundTrips.soFar();
             try (portal) {
                 portal.execute(
                         0,
@@ -170,6 +175,8 @@ final class Explanations {
             summary.put(
                     measured.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
                     measured.keysRead());
+            summary.put("Round Trips", RoundTrips.soFar() - roundTripsBefore);
+            summary.put("Node", (long) node.value());
             summary.put("Execution Time", (clock.getAsLong() - planned) / 1e6);
         }
         if (!options.sums()) {

@@ -88,8 +88,7 @@ public final class StatementDispatcher {
         transactionStatements = new TransactionStatements(session, runner, settings, snapshots);
         cursors = new CursorStatements(transactions, portals, memory, openCursors);
         prepared = new PrepareStatements(session, planner, runner, named);
-        explanations =
-                new Explanations(session, portals, cachedPlans, prepared, services.env().clock());
+        explanations = new Explanations(session, portals, cachedPlans, prepared, services.env());
         nodes = new NodeStatements(services.meta(), transactions);
         copies = new CopyStatements(session, planner, runner);
     }

@@ -1,6 +1,7 @@
 package io.quorate.tests.sim;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
@@ -44,6 +45,31 @@ public final class SqlConversation implements AutoCloseable {
         }
         session.sync();
         return rows;
+    }
+
+    /// Runs statements as a client's pipeline: one request, and one Sync at its end.
+    public void pipeline(List<String> statements) {
+        session.attend(() -> {
+            for (int i = 0; i < statements.size(); i++) {
+                try (Portal portal =
+                        session.bind(
+                                session.prepare(statements.get(i), new int[0]),
+                                List.of(),
+                                new boolean[0])) {
+                    if (i == statements.size() - 1) {
+                        session.expectSync();
+                    }
+                    portal.execute(0, _ -> {});
+                }
+            }
+            session.sync();
+            return true;
+        });
+    }
+
+    /// The round trips between nodes that the session has waited for.
+    public long roundTrips() {
+        return session.attend(RoundTrips::soFar);
     }
 
     /// The payloads of the notifications that have arrived since the last call.

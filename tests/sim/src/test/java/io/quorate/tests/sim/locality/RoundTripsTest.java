@@ -1,0 +1,141 @@
+package io.quorate.tests.sim.locality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.quorate.tests.sim.locality.Shop.Placement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// Holds every [Operation] to its row in `round-trips.txt`, and the product's count to the simulated time.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RoundTripsTest {
+    /// The cheapest run counts. Others also fill caches, renew a lease or log a sequence ahead.
+    private static final int RUNS = 4;
+
+    private final Map<Operation, Limits> limits = new EnumMap<>(Operation.class);
+    private final Shop far = new Shop(Placement.FAR);
+
+    private record Limits(long near, Limit far, Limit scattered) {}
+
+    private record Limit(long reached, long budget, boolean isMet) {
+        static Limit of(String[] fields, int from) {
+            return new Limit(
+                    Long.parseLong(fields[from]),
+                    Long.parseLong(fields[from + 1]),
+                    fields[from + 2].equals("met"));
+        }
+    }
+
+    RoundTripsTest() throws IOException {
+        for (String line : Files.readAllLines(Path.of("src/test/resources/round-trips.txt"))) {
+            if (!line.startsWith("#")) {
+                String[] fields = line.split(" +", -1);
+                limits.put(
+                        Operation.valueOf(fields[0]),
+                        new Limits(
+                                Long.parseLong(fields[1]),
+                                Limit.of(fields, 2),
+                                Limit.of(fields, 5)));
+            }
+        }
+    }
+
+    @AfterAll
+    void close() {
+        far.close();
+    }
+
+    @Test
+    void theTableSaysWhichBudgetsAreMet() {
+        assertThat(limits).containsOnlyKeys(Operation.values());
+        limits.forEach((operation, row) -> {
+            assertThat(row.scattered().budget()).isEqualTo(2 * row.far().budget() + 3);
+            for (Limit limit : List.of(row.far(), row.scattered())) {
+                assertThat(limit.isMet())
+                        .as("%s", operation)
+                        .isEqualTo(limit.reached() <= limit.budget());
+            }
+        });
+    }
+
+    @Test
+    void aNearClientWaitsOnlyForItsCommit() {
+        try (Shop shop = new Shop(Placement.NEAR)) {
+            limits.forEach((operation, row) ->
+                    assertThat(cheapest(shop, operation, 1))
+                            .as("%s", operation)
+                            .isEqualTo(row.near()));
+        }
+    }
+
+    @Test
+    void aFarClientWaitsNoLongerThanBefore() {
+        SoftAssertions.assertSoftly(softly ->
+                limits.forEach((operation, row) ->
+                        softly.assertThat(cheapest(far, operation, 1))
+                                .as("%s", operation)
+                                .isLessThanOrEqualTo(row.far().reached())));
+    }
+
+    @Test
+    void scatteredTablesCostNoMoreThanBefore() {
+        Map<Operation, Long> worst = new EnumMap<>(Operation.class);
+        try (Shop shop = new Shop(Placement.SCATTERED)) {
+            for (int firstRun : new int[] {1, 1 + RUNS}) {
+                for (Operation operation : Operation.values()) {
+                    worst.merge(operation, cheapest(shop, operation, firstRun), Math::max);
+                }
+                shop.moveClient();
+            }
+        }
+        SoftAssertions.assertSoftly(softly ->
+                limits.forEach((operation, row) ->
+                        softly.assertThat(worst.get(operation))
+                                .as("%s", operation)
+                                .isLessThanOrEqualTo(row.scattered().reached())));
+    }
+
+    @Test
+    void explainAndTheStatisticsShowTheCount() {
+        String update = "UPDATE customers SET balance = 7 WHERE id = 499";
+        long waited = 0;
+        for (int run = 0; run < RUNS; run++) {
+            waited += far.measure(List.of(List.of(update))).counted();
+        }
+        assertThat(
+                        far.ask(
+                                "SELECT calls, round_trips FROM pg_stat_statements WHERE query LIKE 'UPDATE customers SET balance = $1 %'"))
+                .containsExactly(RUNS + "|" + waited);
+
+        String explain = "EXPLAIN ANALYZE SELECT * FROM customers WHERE email = 'c9@example.com'";
+        far.ask(explain);
+        long before = far.roundTrips();
+        List<String> plan = far.ask(explain);
+        assertThat(far.roundTrips()).isGreaterThan(before);
+        assertThat(plan)
+                .contains(
+                        "Round Trips: " + (far.roundTrips() - before),
+                        "Node: " + far.gateway().value());
+    }
+
+    private static long cheapest(Shop shop, Operation operation, int firstRun) {
+        Shop.Cost least = shop.measure(operation.requests(firstRun));
+        for (int run = firstRun + 1; run < firstRun + RUNS; run++) {
+            Shop.Cost cost = shop.measure(operation.requests(run));
+            least = cost.timed() < least.timed() ? cost : least;
+        }
+        assertThat(least.timed())
+                .as("the time of %s", operation)
+                .isCloseTo((double) least.counted(), within(0.5));
+        return least.counted();
+    }
+}

@@ -1,0 +1,140 @@
+package io.quorate.tests.sim.locality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.sim.DiskSpeed;
+import io.quorate.sim.LinkQuality;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.SqlConversation;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A shop's database on three simulated nodes, with one client. Links have a fixed latency and nothing else takes time, so
+/// the time that the client waits measures round trips independently of the product's counter.
+final class Shop implements AutoCloseable {
+    private static final long ROUND_TRIP_NANOS = 200_000;
+
+    private static final List<String> TABLES = List.of("customers", "products", "orders", "lines");
+
+    /// Customer `c` has the orders `c`, `c + 100` and so on, and each order has five lines.
+    private static final String SCHEMA =
+            """
+            CREATE TABLE customers (id int PRIMARY KEY, email text UNIQUE, balance int)
+            CREATE TABLE products (id int PRIMARY KEY, category int, price int, stock int)
+            CREATE INDEX ON products (category)
+            CREATE TABLE orders (id serial PRIMARY KEY, customer int REFERENCES customers, total int)
+            CREATE INDEX ON orders (customer)
+            CREATE TABLE lines (order_id int REFERENCES orders ON DELETE CASCADE, line int, \
+            product int REFERENCES products, quantity int, PRIMARY KEY (order_id, line))
+            INSERT INTO customers SELECT i, 'c' || i || '@example.com', 0 FROM generate_series(1, 500) i
+            INSERT INTO products SELECT i, i % 100, i, 1000 FROM generate_series(1, 1000) i
+            INSERT INTO orders (customer, total) SELECT 1 + i % 100, 0 FROM generate_series(0, 999) i
+            INSERT INTO lines SELECT o, l, 1 + (o * 7 + l * 131) % 1000, 1 \
+            FROM generate_series(1, 1000) o, generate_series(1, 5) l
+            ANALYZE
+            """;
+
+    enum Placement {
+        /// The client's node leads the one region and the oracle.
+        NEAR,
+        /// Another node leads both.
+        FAR,
+        /// Every table and index is split, and their leaders are spread over the nodes.
+        SCATTERED
+    }
+
+    /// @param counted by the product
+    /// @param timed the simulated time, in round trips
+    record Cost(long counted, double timed) {}
+
+    private final SimWorld world = new SimWorld(1);
+    private final Engines engines = new Engines();
+    private final Cluster cluster = new Cluster(world, engines::start);
+    private final Connection owner;
+    private Connection client;
+
+    private record Connection(Env env, SqlConversation sql) {}
+
+    Shop(Placement placement) {
+        long oneWay = ROUND_TRIP_NANOS / 2;
+        world.network().quality(new LinkQuality(oneWay, oneWay, 0, 0, 0, 0));
+        Cluster.NODES.forEach(node -> world.machine(node).diskSpeed(new DiskSpeed(0, 0, 0)));
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+        Cluster.Node any = cluster.node(Cluster.NODES.getFirst());
+        world.run(any.env(), () -> any.tso().oracle().next());
+        NodeId oracle = any.tso().leader();
+        owner = connect(oracle);
+        SCHEMA.lines().forEach(statement -> ask(owner, statement));
+        ask(owner, "ALTER TABLE orders TRANSFER LEADER TO " + oracle.value());
+        if (placement == Placement.SCATTERED) {
+            TABLES.forEach(
+                    table -> ask(owner, "ALTER TABLE " + table + " SPLIT AT RANDOM 2 SEED 1"));
+            TABLES.forEach(table -> ask(owner, "ALTER TABLE " + table + " SCATTER"));
+        }
+        world.runFor(Duration.ofSeconds(3));
+        client = connect(placement == Placement.NEAR ? oracle : after(oracle));
+    }
+
+    /// The client connects to the next node.
+    void moveClient() {
+        client = connect(after(gateway()));
+    }
+
+    private static NodeId after(NodeId node) {
+        return new NodeId(node.value() % Cluster.NODES.size() + 1);
+    }
+
+    private Connection connect(NodeId id) {
+        Cluster.Node node = cluster.node(id);
+        return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
+    }
+
+    NodeId gateway() {
+        return client.env().node();
+    }
+
+    long roundTrips() {
+        return world.call(client.env(), client.sql()::roundTrips);
+    }
+
+    /// The rows of a statement of the client.
+    List<String> ask(String statement) {
+        return ask(client, statement);
+    }
+
+    private List<String> ask(Connection connection, String statement) {
+        return world.call(connection.env(), () -> connection.sql().execute(statement)).stream()
+                .map(row ->
+                        Arrays.stream(row).map(String::valueOf).collect(Collectors.joining("|")))
+                .toList();
+    }
+
+    /// @param requests each the statements up to a Sync
+    Cost measure(List<List<String>> requests) {
+        // The oracle's node owns the sequence, as it does when most clients are there.
+        ask(owner, "SELECT nextval('orders_id_seq')");
+        // Earlier commits finish in the background.
+        world.runFor(Duration.ofMillis(20));
+        return world.call(
+                client.env(),
+                () -> {
+                    long counted = client.sql().roundTrips();
+                    long nanos = world.nowNanos();
+                    requests.forEach(client.sql()::pipeline);
+                    return new Cost(
+                            client.sql().roundTrips() - counted,
+                            (double) (world.nowNanos() - nanos) / ROUND_TRIP_NANOS);
+                });
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+}
