@@ -107,6 +107,7 @@ public final class ConstraintChanges {
 
         List<CheckDescriptor> checks = new ArrayList<>(table.checks());
         for (CheckDescriptor check : builder.buildChecks(table)) {
+            refuseTaken(table, check.name());
             if (validates) {
                 validate(check, table, session);
             }

@@ -296,7 +296,7 @@ public final class TableBuilder {
         List<CheckDescriptor> built = new ArrayList<>();
         for (PendingCheck check : checks) {
             Name written = check.name();
-            String name = written != null ? written.text() : checkName(check);
+            String name = written != null ? written.text() : checkName(check, table);
             built.add(
                     new CheckDescriptor(
                             meta.allocateIds(1),
@@ -331,10 +331,15 @@ public final class TableBuilder {
     }
 
     /// A check is named after its column if it has just one, wherever it stands.
-    private String checkName(PendingCheck check) {
+    private String checkName(PendingCheck check, TableDescriptor table) {
         Set<String> named = StoredExpressions.columns(check.condition());
         String column = named.size() == 1 ? named.iterator().next() : "";
-        return names.chooseConstraint(schemaName, tableName, column, "check");
+        String name;
+        do {
+            // The table may have gained checks since this builder was made.
+            name = names.chooseConstraint(schemaName, tableName, column, "check");
+        } while (table.hasConstraint(name));
+        return name;
     }
 
     private IndexDescriptor plainIndex(PendingIndex index, int keyId) {

@@ -52,16 +52,17 @@ public final class TableChanges {
     }
 
     /// The actions of one statement in the order in which they are carried out, PostgreSQL's: what goes,
-    /// new types (all in one step), new columns, new constraints, and the rest.
+    /// new types and new columns (each all in one step), new constraints, and the rest.
     public static List<List<AlterAction>> steps(List<AlterAction> actions) {
         List<List<AlterAction>> steps = new ArrayList<>();
         List<AlterAction> ordered = new ArrayList<>(actions);
         ordered.sort(Comparator.comparingInt(TableChanges::pass));
         for (AlterAction action : ordered) {
             boolean joins =
-                    action instanceof AlterAction.AlterType
+                    (action instanceof AlterAction.AlterType
+                                    || action instanceof AlterAction.AddColumn)
                             && !steps.isEmpty()
-                            && steps.getLast().getFirst() instanceof AlterAction.AlterType;
+                            && pass(steps.getLast().getFirst()) == pass(action);
             if (joins) {
                 steps.getLast().add(action);
             } else {
@@ -100,7 +101,11 @@ public final class TableChanges {
             DdlSession session) {
         AlterAction action = step.getFirst();
         switch (action) {
-            case AlterAction.AddColumn add -> addColumn(add, table, session);
+            case AlterAction.AddColumn _ ->
+                    addColumns(
+                            step.stream().map(AlterAction.AddColumn.class::cast).toList(),
+                            table,
+                            session);
             case AlterAction.DropColumn drop -> dropColumn(drop, table, session);
             case AlterAction.AddConstraint add ->
                     constraints.add(
@@ -179,14 +184,36 @@ public final class TableChanges {
         }
     }
 
-    private void addColumn(AlterAction.AddColumn add, TableDescriptor found, DdlSession session) {
+    /// Checks and foreign keys follow all the columns, since they may name a later one.
+    private void addColumns(
+            List<AlterAction.AddColumn> adds, TableDescriptor found, DdlSession session) {
+        SchemaTransaction changes = session.changes();
+        List<NewColumn> added = new ArrayList<>();
+        for (AlterAction.AddColumn add : adds) {
+            TableBuilder builder =
+                    addColumn(add, added.isEmpty() ? found : current(changes, found), session);
+            if (builder != null) {
+                added.add(new NewColumn(add, builder));
+            }
+        }
+        for (NewColumn column : added) {
+            constraints.addChecks(column.builder(), true, current(changes, found), session);
+            addReferences(column.action(), column.builder(), current(changes, found), session);
+        }
+    }
+
+    private record NewColumn(AlterAction.AddColumn action, TableBuilder builder) {}
+
+    /// Adds a column with its keys. Returns what holds its other constraints; null if IF NOT EXISTS found it.
+    private @Nullable TableBuilder addColumn(
+            AlterAction.AddColumn add, TableDescriptor found, DdlSession session) {
         String name = add.column().name().text();
         if (found.column(name) != null) {
             String message =
                     "column \"" + name + "\" of relation \"" + found.name() + "\" already exists";
             if (add.ifNotExists()) {
                 session.notice("42701", message + ", skipping");
-                return;
+                return null;
             }
             throw new QuorateException(ErrorCode.DUPLICATE_COLUMN, message)
                     .withPosition(add.column().position());
@@ -209,11 +236,10 @@ public final class TableChanges {
         columns.set(table.visibleColumns().size(), column);
         TableDescriptor changed = table.withColumns(columns, builder.nextColumnId());
         fill(column, table, changed, session);
-        constraints.addChecks(builder, true, changed, session);
         for (TableBuilder.Key key : builder.keys()) {
             constraints.addKey(builder, key, current(changes, found), session);
         }
-        addReferences(add, builder, current(changes, found), session);
+        return builder;
     }
 
     /// Gives the rows that are there their value of a new column: noted once where it is the same for all,
