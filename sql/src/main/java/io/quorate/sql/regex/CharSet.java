@@ -15,6 +15,10 @@ final class CharSet {
     static final CharSet NEWLINE = of('\n');
     static final CharSet DIGIT = ranges("09");
     static final CharSet SPACE = ranges("\t\r  ");
+    static final CharSet HORIZONTAL_SPACE =
+            ranges(
+                    "\t\t  \u00a0\u00a0\u1680\u1680\u180e\u180e\u2000\u200a"
+                            + "\u202f\u202f\u205f\u205f\u3000\u3000");
     static final CharSet WORD = ranges("09AZ__az");
 
     /// The later planes hold no letters.

@@ -30,6 +30,10 @@ final class PatternReader {
         return invalid("invalid escape \\ sequence");
     }
 
+    static QuorateException tooComplex() {
+        return invalid("regular expression is too complex");
+    }
+
     int position() {
         return at;
     }
@@ -81,16 +85,31 @@ final class PatternReader {
         return digits < digitsMin ? -1 : (int) value;
     }
 
-    /// After a backslash: reads `d`, `s`, `w` or their capitals, and otherwise nothing.
-    @Nullable CharSet classEscape() {
+    /// After a backslash: reads an escape that stands for a class, and otherwise nothing.
+    @Nullable CharSet classEscape(RegexOptions options) {
+        if (options.hasJavaEscapes && (peek() == 'p' || peek() == 'P')) {
+            return next() == 'p' ? property(options) : property(options).complement();
+        }
         CharSet set =
                 switch (peek()) {
                     case 'd', 'D' -> CharSet.DIGIT;
                     case 's', 'S' -> CharSet.SPACE;
                     case 'w', 'W' -> CharSet.WORD;
+                    case 'h', 'H' -> options.hasJavaEscapes ? CharSet.HORIZONTAL_SPACE : null;
                     default -> null;
                 };
         return set == null || Character.isLowerCase(next()) ? set : set.complement();
+    }
+
+    /// After `\p`: a name in braces, or one letter.
+    private CharSet property(RegexOptions options) {
+        String name =
+                skip("{") ? readUntil("}") : peek() == END ? null : Character.toString(next());
+        CharSet set = name == null ? null : UnicodeProperties.named(name, options.ignoresCase);
+        if (set == null) {
+            throw invalidEscape();
+        }
+        return set;
     }
 
     /// After a backslash: the one character that the escape stands for.
@@ -195,7 +214,7 @@ final class PatternReader {
             return range(c, c, options);
         }
         int start = at;
-        CharSet set = options.syntax == Syntax.ADVANCED && skip("\\") ? classEscape() : null;
+        CharSet set = options.syntax == Syntax.ADVANCED && skip("\\") ? classEscape(options) : null;
         at = set == null ? start : at;
         return set;
     }

@@ -7,11 +7,13 @@ import java.lang.ref.WeakReference;
 public final class Regex {
     private final String pattern;
     private final String flags;
+    private final boolean hasJavaEscapes;
 
     /// Weak, because cached plans and `jsonpath` values hold patterns and do not count their automata.
     private volatile WeakReference<Automata> compiled = new WeakReference<>(null);
 
-    private Regex(String pattern, String flags) {
+    private Regex(String pattern, String flags, boolean hasJavaEscapes) {
+        this.hasJavaEscapes = hasJavaEscapes;
         this.pattern = pattern;
         this.flags = flags;
     }
@@ -20,14 +22,19 @@ public final class Regex {
     ///
     /// @param flags the letters of the embedded options; `g` is allowed and left to the caller
     public static Regex compile(String pattern, String flags) {
-        Regex regex = deferred(pattern, flags);
-        regex.automata();
-        return regex;
+        return new Regex(pattern, flags, false).checked();
     }
 
-    /// As [#compile], but errors wait for the first search.
-    public static Regex deferred(String pattern, String flags) {
-        return new Regex(pattern, flags);
+    /// For `like_regex`, which released versions read in Java's dialect: the usual escapes that only Java has stay
+    /// valid. Errors wait for [#checked] or the first search.
+    public static Regex ofJsonPath(String pattern, String flags) {
+        return new Regex(pattern, flags, true);
+    }
+
+    /// Itself, or the errors of [#compile].
+    public Regex checked() {
+        automata();
+        return this;
     }
 
     public boolean isOf(String otherPattern, String otherFlags) {
@@ -57,7 +64,9 @@ public final class Regex {
     private Automata automata() {
         Automata automata = compiled.get();
         if (automata == null) {
-            automata = RegexParser.parse(pattern, flags);
+            RegexOptions options = RegexOptions.of(flags);
+            options.hasJavaEscapes = hasJavaEscapes;
+            automata = RegexParser.parse(pattern, options);
             compiled = new WeakReference<>(automata);
         }
         return automata;

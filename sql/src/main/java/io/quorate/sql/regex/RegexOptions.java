@@ -24,6 +24,9 @@ final class RegexOptions {
     /// `^` and `$` match at newlines too.
     boolean anchorsAtNewline;
 
+    /// `\p{…}`, `\h`, `\z` and `\Q…\E` mean what they do in Java.
+    boolean hasJavaEscapes;
+
     /// The flags argument of a function, in which `g` is the caller's concern. 22023 for an unknown letter.
     static RegexOptions of(String flags) {
         RegexOptions options = new RegexOptions();
@@ -64,6 +67,7 @@ final class RegexOptions {
         copy.isExpanded = isExpanded;
         copy.stopsAtNewline = stopsAtNewline;
         copy.anchorsAtNewline = anchorsAtNewline;
+        copy.hasJavaEscapes = hasJavaEscapes;
         return copy;
     }
 }

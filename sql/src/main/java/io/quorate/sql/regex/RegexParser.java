@@ -2,6 +2,7 @@ package io.quorate.sql.regex;
 
 import static io.quorate.sql.regex.PatternReader.END;
 import static io.quorate.sql.regex.PatternReader.invalid;
+import static io.quorate.sql.regex.PatternReader.tooComplex;
 
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.error.QuorateException;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads a pattern by recursive descent. Errors are 2201B, in PostgreSQL's words.
 ///
 /// Released versions accept some forms that PostgreSQL refuses, and stored constraints may use them. These stay
-/// valid: counts above 255, options inside the pattern, named groups, a quantified anchor or count, a possessive
-/// quantifier on one character, `\x{…}`, and a hyphen after a class or range in brackets.
+/// valid: counts above 255, options inside the pattern, named groups, a quantified anchor or count, possessive
+/// quantifiers, atomic groups, `\x{…}`, and a hyphen after a class or range in brackets.
 final class RegexParser {
     private static final int DEPTH_MAX = 1_000;
 
@@ -50,14 +51,14 @@ final class RegexParser {
     private long bytes;
     private boolean hasInnerOptions;
 
-    private RegexParser(String pattern, String flags) {
+    private RegexParser(String pattern, RegexOptions options) {
         in = new PatternReader(pattern);
         sizeMax = EXPANSION_MAX + 2L * pattern.length();
-        options = RegexOptions.of(flags);
+        this.options = options;
     }
 
-    static Automata parse(String pattern, String flags) {
-        RegexParser parser = new RegexParser(pattern, flags);
+    static Automata parse(String pattern, RegexOptions options) {
+        RegexParser parser = new RegexParser(pattern, options);
         Term root = parser.pattern();
         return new Automata(
                 root, new Alphabet(parser.sets.keySet()), parser.groups, parser.lookarounds);
@@ -113,6 +114,10 @@ final class RegexParser {
                 Cancellation.check();
             }
             charge(TERM_BYTES);
+            if (options.hasJavaEscapes && options.syntax == Syntax.ADVANCED && in.skip("\\Q")) {
+                addQuoted(branch);
+                continue;
+            }
             branch.add(
                     switch (options.syntax) {
                         case LITERAL -> character(in.next());
@@ -121,6 +126,17 @@ final class RegexParser {
                     });
         }
         return Term.branch(branch);
+    }
+
+    /// Up to `\E` or the end. A quantifier after it applies to the last character.
+    private void addQuoted(List<Term> branch) {
+        boolean isEnd = in.skip("\\E");
+        while (!isEnd && in.peek() != END) {
+            charge(TERM_BYTES);
+            Term term = character(in.next());
+            isEnd = in.skip("\\E");
+            branch.add(isEnd ? quantified(term, false) : term);
+        }
     }
 
     private boolean isModern() {
@@ -225,6 +241,7 @@ final class RegexParser {
                 switch (in.peek()) {
                     case 'A' -> Anchor.TEXT_START;
                     case 'Z' -> Anchor.TEXT_END;
+                    case 'z' -> options.hasJavaEscapes ? Anchor.TEXT_END : null;
                     case 'm' -> Anchor.WORD_START;
                     case 'M' -> Anchor.WORD_END;
                     case 'y' -> Anchor.WORD_BOUNDARY;
@@ -244,7 +261,7 @@ final class RegexParser {
             }
             in.moveTo(start);
         }
-        CharSet set = in.classEscape();
+        CharSet set = in.classEscape(options);
         return set != null ? chars(set) : character(in.characterEscape());
     }
 
@@ -275,6 +292,9 @@ final class RegexParser {
         }
         if (in.skip(":")) {
             return body(options);
+        }
+        if (in.skip(">")) {
+            return atomic(body(options));
         }
         boolean isBehind = in.skip("<");
         if (in.peek() == '=' || in.peek() == '!') {
@@ -311,6 +331,9 @@ final class RegexParser {
                 case 'x' -> changed.isExpanded = on;
                 case 's' -> changed.stopsAtNewline = !on;
                 case 'm' -> changed.anchorsAtNewline = on;
+                case 'u', 'd' -> {
+                    // Java's Unicode case and Unix lines, which always hold here.
+                }
                 case ':' -> {
                     return body(changed);
                 }
@@ -368,8 +391,11 @@ final class RegexParser {
             return atom;
         }
         Term term;
-        if (atom.shape instanceof Term.Chars && options.syntax == Syntax.ADVANCED && in.skip("+")) {
-            term = possessive(atom, count);
+        if (options.syntax == Syntax.ADVANCED && in.skip("+")) {
+            term =
+                    atom.shape instanceof Term.Chars
+                            ? possessive(atom, count)
+                            : atomic(Term.repeat(atom, count.min(), count.max(), Greed.LONGEST));
         } else if (isEscape && atom.shape instanceof Term.BackReference one) {
             term =
                     Term.backReference(
@@ -390,14 +416,25 @@ final class RegexParser {
     /// All that the count allows, or fewer if no further one follows.
     private Term possessive(Term atom, Quantifier count) {
         Term some = Term.repeat(atom, count.min(), count.max(), Greed.LONGEST);
-        Term noMore = Term.lookaround(new Term.Lookaround(lookarounds++, atom, false, true));
-        Term exhausted = Term.sequence(List.of(some, noMore));
+        Term exhausted = Term.sequence(List.of(some, notAhead(atom)));
         return count.max() == Term.UNBOUNDED
                 ? exhausted
                 : Term.choice(
                         List.of(
                                 Term.repeat(atom, count.max(), count.max(), Greed.NONE),
                                 exhausted));
+    }
+
+    private Term atomic(Term body) {
+        Cancellation.check();
+        Term term = new AtomicGroups(this::notAhead).rewrite(body);
+        charge(TERM_BYTES * body.size);
+        return term;
+    }
+
+    private Term notAhead(Term body) {
+        charge(TERM_BYTES);
+        return Term.lookaround(new Term.Lookaround(lookarounds++, body, false, true));
     }
 
     private @Nullable Quantifier quantifier() {
@@ -471,9 +508,5 @@ final class RegexParser {
 
     private static QuorateException unbalancedParentheses() {
         return invalid("parentheses () not balanced");
-    }
-
-    private static QuorateException tooComplex() {
-        return invalid("regular expression is too complex");
     }
 }

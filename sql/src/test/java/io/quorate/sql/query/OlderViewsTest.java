@@ -17,9 +17,10 @@ class OlderViewsTest {
 
     @Test
     void lockingClauseMayCoverWhatCannotBeLocked() {
+        database.define("table t a int ; primary a");
         for (String sql :
                 new String[] {
-                    "SELECT * FROM (SELECT count(*)) q FOR UPDATE",
+                    "SELECT * FROM (SELECT count(*) FROM public.t) q FOR UPDATE",
                     "SELECT * FROM generate_series(1, 2) g FOR UPDATE OF g"
                 }) {
             assertThat(database.run(sql)).startsWith("ERROR 0A000");

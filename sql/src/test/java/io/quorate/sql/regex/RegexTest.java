@@ -98,8 +98,8 @@ class RegexTest {
     }
 
     @Test
-    void aStoredPathInJavasDialectOpensAndFailsWhenApplied() {
-        String text = "($ like_regex \"\\\\p{L}\")";
+    void aStoredPathWithAnUnknownEscapeOpensAndFailsWhenApplied() {
+        String text = "($ like_regex \"\\\\X\")";
         JsonPath path = JsonPath.parseStored(text);
         assertThat(path).hasToString(text);
         assertThatThrownBy(() -> path.query(new Json.Text("a"), null, (_, left, _) -> left, true))

@@ -65,12 +65,13 @@ public final class QueryBinder {
                                     .bind(select, query, inner, settled);
                     case Query.Values values -> {
                         // A clause further out finds nothing to lock here.
-                        new RowLocks(query, null, binding).refuseWith("VALUES");
+                        locks.refuseWith("VALUES", Rel.Values.ONE_ROW);
                         yield sorted(values(values, inner, settled), query, false);
                     }
                     case Query.SetOperation operation -> {
-                        locks.refuseWith("UNION/INTERSECT/EXCEPT");
-                        yield sorted(setOperation(operation, inner, settled), query, true);
+                        BoundRel combined = setOperation(operation, inner, settled);
+                        locks.refuseWith("UNION/INTERSECT/EXCEPT", combined.rel());
+                        yield sorted(combined, query, true);
                     }
                 };
         Rel limited = limited(body.rel(), query, inner);

@@ -2,7 +2,9 @@ package io.quorate.sql.bind.query;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.region.api.RowLock;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.LockTarget;
+import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Scope;
@@ -116,13 +118,26 @@ final class RowLocks {
     }
 
     /// 0A000 if the block is to be locked, since `clause` makes rows that are not those of tables.
-    void refuseWith(String clause) {
+    ///
+    /// @param input what the clause works on. If it reads no table, a lock from further out misses nothing
+    void refuseWith(String clause, Rel input) {
         if (!clauses.isEmpty()) {
             throw notAllowed(clauses.getFirst().strength(), clause, clauses.getFirst().position());
         }
-        if (inherited != null && !inherited.stored()) {
+        if (inherited != null && !inherited.stored() && readsTable(input)) {
             throw notAllowed(inherited.strength(), clause, inherited.position());
         }
+    }
+
+    private static boolean readsTable(Rel rel) {
+        boolean[] found = new boolean[1];
+        Rels.walk(
+                rel,
+                each ->
+                        found[0] |=
+                                each instanceof Rel.Scan scan
+                                        && scan.relation() instanceof TableDescriptor);
+        return found[0];
     }
 
     private static RuntimeException notAllowed(

@@ -101,7 +101,7 @@ final class SelectBinder {
         boolean windowed = expressions(block).anyMatch(Windowing::hasWindow);
         String unlockable = unlockableClause(select, grouped, windowed);
         if (unlockable != null) {
-            locks.refuseWith(unlockable);
+            locks.refuseWith(unlockable, rel);
         }
         if (grouped) {
             Grouping grouping = new Grouping(binding, scope, groupBy);

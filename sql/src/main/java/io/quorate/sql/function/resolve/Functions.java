@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions, aggregates and window functions, and which of them a call means. Immutable.
 public final class Functions {
+    private static final int PG_SIZE_PRETTY_OF_NUMERIC = 3166;
+
     private final Map<Integer, Routine> byOid;
     private final Map<String, List<Routine>> byName;
     private final Operators operators;
@@ -79,10 +81,24 @@ public final class Functions {
             return conversion;
         }
         Candidates.Choice<Routine> choice = Candidates.choose(candidates, argumentTypes);
+        if (choice.ambiguous()) {
+            choice =
+                    Candidates.choose(
+                            candidates.stream()
+                                    .filter(each -> !isLaterOverload(each.routine().oid()))
+                                    .toList(),
+                            argumentTypes);
+        }
         if (choice.best() == null) {
             throw noChoice(name, written, choice.ambiguous());
         }
         return resolved(choice.best(), written);
+    }
+
+    /// Whether the function joined others of its name after release f66b74d9. It loses a tie, because stored
+    /// definitions are resolved again, and a call that had one meaning must not become ambiguous.
+    public static boolean isLaterOverload(int oid) {
+        return oid == PG_SIZE_PRETTY_OF_NUMERIC;
     }
 
     public Operators operators() {

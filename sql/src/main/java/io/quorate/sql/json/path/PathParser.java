@@ -146,10 +146,9 @@ final class PathParser {
                         .filter(flag -> flags.indexOf(flag) >= 0)
                         .mapToObj(Character::toString)
                         .collect(Collectors.joining());
-        String options = regexOptions(each);
-        Regex pattern =
-                checksPatterns ? Regex.compile(regex, options) : Regex.deferred(regex, options);
-        return new PathNode.LikeRegex(operand, regex, each, pattern);
+        Regex pattern = Regex.ofJsonPath(regex, regexOptions(each));
+        return new PathNode.LikeRegex(
+                operand, regex, each, checksPatterns ? pattern.checked() : pattern);
     }
 
     /// The flags are XQuery's: `.` matches a newline only with `s`, and `^` and `$` match at one only with `m`.
