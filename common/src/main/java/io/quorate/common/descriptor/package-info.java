@@ -1,4 +1,5 @@
-/// File descriptors: how the limit of a process is divided. `docs/memory.md` lists the shares.
+/// File descriptors: how the limit of a process is divided.
+/// `docs/internals/memory.md` lists the shares.
 @NullMarked
 package io.quorate.common.descriptor;
 

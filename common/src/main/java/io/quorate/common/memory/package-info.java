@@ -1,4 +1,5 @@
-/// Heap accounting: pools with limits, and the accounts that draw on them. `docs/memory.md` lists the limits.
+/// Heap accounting: pools with limits, and the accounts that draw on them.
+/// `docs/internals/memory.md` lists the limits.
 @NullMarked
 package io.quorate.common.memory;
 

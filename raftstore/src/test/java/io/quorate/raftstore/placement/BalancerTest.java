@@ -87,7 +87,7 @@ class BalancerTest {
         assertThat(leaders(cluster).getMin()).isPositive();
     }
 
-    /// Prints the figure of `docs/scale.md`.
+    /// Prints the figure of `docs/benchmarks.md`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void plansForAThousandNodesAndAMillionRegions() {

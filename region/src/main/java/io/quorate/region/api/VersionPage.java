@@ -8,7 +8,7 @@ import io.quorate.tso.api.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /// Versions of keys as bytes: keys ascending, the versions of one key from the newest to the oldest. Backup files hold
-/// this form; it is described in `docs/backup.md`.
+/// this form; it is described in `docs/internals/backup-format.md`.
 public record VersionPage(ByteSlice bytes) {
     public static final VersionPage EMPTY = new VersionPage(ByteSlice.EMPTY);
 

@@ -19,8 +19,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The calls of a [BackupService] as bytes; see `docs/backup.md`. A connection that starts with the setting [#SETTING]
-/// takes only the statement [#STATEMENT], whose parameter is a request and whose one result value is the reply.
+/// The calls of a [BackupService] as bytes; see `docs/internals/backup-format.md`.
+/// A connection that starts with the setting [#SETTING] takes only the statement [#STATEMENT],
+/// whose parameter is a request and whose one result value is the reply.
 public final class BackupWire implements BackupService {
     public static final String SETTING = "quorate_backup_connection";
     public static final String STATEMENT = "BACKUP $1";

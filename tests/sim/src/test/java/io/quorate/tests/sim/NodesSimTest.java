@@ -166,7 +166,7 @@ class NodesSimTest extends SqlOnNodes {
         assertThat(sql(2, "SELECT count(*) FROM t")).isEqualTo("101");
     }
 
-    /// Prints the figure of `docs/scale.md`.
+    /// Prints the figure of `docs/benchmarks.md`.
     @Test
     @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
     void aNewNodeHasItsShareOf300RegionsInFiveMinutes() {

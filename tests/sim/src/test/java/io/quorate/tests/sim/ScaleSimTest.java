@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Throughput against the number of nodes, where each node applies a fixed number of writes a second. Prints the
-/// figures of `docs/scale.md`.
+/// figures of `docs/benchmarks.md`.
 @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
 class ScaleSimTest {
     private static final long ROW_NANOS = 20_000_000L;
