@@ -8,6 +8,7 @@ import io.quorate.common.memory.MemoryAccount.Reservation;
 import io.quorate.sql.catalog.Deferral;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +116,20 @@ public final class DeferredChecks {
             table.indexes().forEach(index -> constraints.add(index.oid()));
         }
         retain(check -> constraints.contains(check.constraintOid()));
+    }
+
+    /// After a schema change, points the checks of foreign keys at the other table as it is now. Its rows may have moved to
+    /// other keys, and an index that a check searches may be gone.
+    ///
+    /// @param planning plans the constraints of a table in the changed schema
+    public void replan(Supplier<Schema> changed, LongFunction<PlanNode.ChangedTable> planning) {
+        if (pending.isEmpty()) {
+            return;
+        }
+        CheckReplanner replanner = new CheckReplanner(changed.get(), planning);
+        if (pending.stream().anyMatch(replanner::isOutdated)) {
+            replace(new ArrayList<>(pending.stream().map(replanner::current).toList()));
+        }
     }
 
     private void retain(Predicate<ConstraintChecks.Pending> isKept) {

@@ -1,5 +1,6 @@
 package io.quorate.sql.session.utility;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.error.ErrorCode;
@@ -39,6 +40,7 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementPlanner;
 import io.quorate.sql.session.runner.StatementContext;
@@ -128,6 +130,20 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                             + table.name()
                             + "\" because it has pending trigger events");
         }
+    }
+
+    /// Once the statement has succeeded: plans the transaction's pending checks for the schema that it leaves.
+    void replanPendingChecks() {
+        transactions.deferred().replan(transactions::schema, this::constraintsOf);
+    }
+
+    private PlanNode.ChangedTable constraintsOf(long oid) {
+        Schema schema = transactions.schema();
+        TableDescriptor table = Check.present(schema.table(oid), "its checks are pending");
+        // The plan of a change has all constraints of its table. This one never runs.
+        Statement delete = Statements.delete(Statements.name(table.schema(), table.name()), null);
+        PlanNode root = planner.planUnchecked(delete, schema, List.of()).physical().root();
+        return ((PlanNode.Delete) root).table();
     }
 
     // Names and roles.

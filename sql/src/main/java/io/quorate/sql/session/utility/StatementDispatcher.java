@@ -260,10 +260,14 @@ public final class StatementDispatcher {
         if (tag != null) {
             return tag;
         }
-        return runner.changeSchema(() ->
-                statement instanceof UtilityStatement.Rebuild rebuild
-                        ? DdlStatements.keepingRowTypes(ddl, () -> integrity(ddl).rebuild(rebuild))
-                        : services.ddlStatements().run(statement, ddl));
+        String done =
+                runner.changeSchema(() ->
+                        statement instanceof UtilityStatement.Rebuild rebuild
+                                ? DdlStatements.keepingRowTypes(
+                                        ddl, () -> integrity(ddl).rebuild(rebuild))
+                                : services.ddlStatements().run(statement, ddl));
+        ddl.replanPendingChecks();
+        return done;
     }
 
     private SchemaChange schemaChange(StatementContext context) {

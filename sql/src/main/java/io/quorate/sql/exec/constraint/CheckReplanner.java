@@ -1,0 +1,92 @@
+package io.quorate.sql.exec.constraint;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.constraint.ConstraintChecks.Distinct;
+import io.quorate.sql.exec.constraint.ConstraintChecks.Gone;
+import io.quorate.sql.exec.constraint.ConstraintChecks.Pending;
+import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
+import io.quorate.sql.plan.PlanNode.ChangedTable;
+import io.quorate.sql.plan.TableKeys;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Carries pending checks of foreign keys over to a changed schema that still has their constraints. A check's own table
+/// keeps its row keys, because statements that would move them are refused while it is pending.
+final class CheckReplanner {
+    private final Schema schema;
+    private final LongFunction<ChangedTable> planning;
+
+    // Both are looked up by key only.
+    private final Map<Long, ChangedTable> planned = new HashMap<>();
+    private final IdentityHashMap<TableDescriptor, Boolean> outdated = new IdentityHashMap<>();
+
+    CheckReplanner(Schema schema, LongFunction<ChangedTable> planning) {
+        this.schema = schema;
+        this.planning = planning;
+    }
+
+    boolean isOutdated(Pending check) {
+        return switch (check) {
+            case Referring each -> isOutdated(each.reference().referenced().table());
+            case Gone each -> isOutdated(each.dependent().table().rows().table());
+            case Distinct _ -> false;
+        };
+    }
+
+    private boolean isOutdated(TableDescriptor table) {
+        return outdated.computeIfAbsent(table, old -> !old.equals(schema.table(old.oid())));
+    }
+
+    Pending current(Pending check) {
+        if (!isOutdated(check)) {
+            return check;
+        }
+        TableDescriptor before = check.table().rows().table();
+        ChangedTable table = planned.computeIfAbsent(before.oid(), planning::apply);
+        TableDescriptor after = table.rows().table();
+        return switch (check) {
+            case Referring each ->
+                    new Referring(
+                            table,
+                            reference(table, each.constraintOid()),
+                            each.rowKey(),
+                            moved(each.row(), before, after));
+            case Gone each ->
+                    new Gone(
+                            table,
+                            dependent(table, each.constraintOid()),
+                            moved(each.oldRow(), before, after),
+                            each.newRow() == null ? null : moved(each.newRow(), before, after));
+            case Distinct each -> each;
+        };
+    }
+
+    private static TableKeys.Reference reference(ChangedTable table, long constraint) {
+        return table.keys().references().stream()
+                .filter(each -> each.key().oid() == constraint)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static TableKeys.Dependent dependent(ChangedTable table, long constraint) {
+        return table.keys().dependents().stream()
+                .filter(each -> each.key().oid() == constraint)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// The row with its values at their new positions. A cascade or an index on an expression may drop or add columns.
+    private static @Nullable Object[] moved(
+            @Nullable Object[] row, TableDescriptor before, TableDescriptor after) {
+        @Nullable Object[] values = new Object[after.columns().size()];
+        for (int i = 0; i < values.length; i++) {
+            int position = before.positionOf(after.columns().get(i).id());
+            values[i] = position < 0 ? null : row[position];
+        }
+        return values;
+    }
+}
