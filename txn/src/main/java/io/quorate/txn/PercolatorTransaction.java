@@ -103,6 +103,7 @@ final class PercolatorTransaction implements InternalTransaction {
         lifetime.checkRunning();
         locking.discardDeferred();
         statementMark = buffer.mark();
+        reads.dropPrefetched();
         snapshots.renew();
     }
 
@@ -224,6 +225,21 @@ final class PercolatorTransaction implements InternalTransaction {
         return ranges.stream().anyMatch(buffer::hasWritesIn)
                 ? InternalTransaction.super.scanEach(ranges, rowsMax)
                 : snapshots.reader().scanEach(ranges, rowsMax);
+    }
+
+    @Override
+    public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
+        return reads.prefetch(keys);
+    }
+
+    @Override
+    public List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax) {
+        return reads.prefetchEach(ranges, rowsMax);
+    }
+
+    @Override
+    public void dropPrefetched() {
+        reads.dropPrefetched();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.txn.api.Transaction.Program;
 import io.quorate.txn.api.Transaction.ProgramCursor;
 import io.quorate.txn.api.Transaction.RowCursor;
@@ -11,10 +12,12 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.lock.Conflicts;
+import io.quorate.txn.read.PrefetchedRows;
 import io.quorate.txn.read.ProgramBatches;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ final class TransactionReads {
     private final Snapshots snapshots;
     private final MutationBuffer buffer;
     private final @Nullable ReadSet readSet;
+    private @Nullable PrefetchedRows prefetched;
 
     /// @param readSet null unless the commit validates reads
     TransactionReads(
@@ -49,15 +53,26 @@ final class TransactionReads {
     @Nullable ByteSlice get(ByteSlice key) {
         lifetime.checkRunning();
         Write own = buffer.get(key);
-        return own != null ? own.value() : snapshots.get(key);
+        if (own != null) {
+            return own.value();
+        }
+        List<KeyValue> row = readPrefetched(key);
+        return row == null ? snapshots.get(key) : row.isEmpty() ? null : row.getFirst().value();
     }
 
     Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
         lifetime.checkRunning();
         SortedSet<ByteSlice> unwritten = new TreeSet<>();
+        Map<ByteSlice, ByteSlice> ready = new HashMap<>();
         for (ByteSlice key : keys) {
-            if (!buffer.shows(key)) {
+            if (buffer.shows(key)) {
+                continue;
+            }
+            List<KeyValue> row = readPrefetched(key);
+            if (row == null) {
                 unwritten.add(key);
+            } else if (!row.isEmpty()) {
+                ready.put(key, row.getFirst().value());
             }
         }
         Map<ByteSlice, ByteSlice> found =
@@ -67,7 +82,10 @@ final class TransactionReads {
         Map<ByteSlice, ByteSlice> values = LinkedHashMap.newLinkedHashMap(keys.size());
         for (ByteSlice key : keys) {
             Write own = buffer.get(key);
-            ByteSlice value = own != null ? budget.keep(own.value()) : found.get(key);
+            ByteSlice value =
+                    own != null
+                            ? budget.keep(own.value())
+                            : found.getOrDefault(key, budget.keep(ready.get(key)));
             if (budget.isStopped()) {
                 break;
             }
@@ -80,8 +98,82 @@ final class TransactionReads {
 
     RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         lifetime.checkRunning();
-        return new SnapshotCursor(
-                snapshots.reader(), range, reverse, expectedRows, buffer.scan(range, reverse));
+        SnapshotCursor cursor =
+                new SnapshotCursor(
+                        snapshots.reader(),
+                        range,
+                        reverse,
+                        expectedRows,
+                        buffer.scan(range, reverse));
+        List<KeyValue> rows = prefetchedIn(range);
+        if (rows == null) {
+            return cursor;
+        }
+        if (readSet != null) {
+            readSet.add(range);
+        }
+        return cursor.over(rows);
+    }
+
+    @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
+        lifetime.checkRunning();
+        List<ByteSlice> sorted = List.copyOf(new TreeSet<>(keys));
+        ValueBudget budget = ValueBudget.stopping(PrefetchedRows.BYTES_MAX / 2);
+        Map<ByteSlice, ByteSlice> values = snapshots.unvalidatedReader().getAll(sorted, budget);
+        if (budget.isStopped()) {
+            return null;
+        }
+        List<KeyValue> found = new ArrayList<>(values.size());
+        for (ByteSlice key : sorted) {
+            ByteSlice value = values.get(key);
+            List<KeyValue> row = value == null ? List.of() : List.of(new KeyValue(key, value));
+            keepPrefetched(rangeOf(key), row);
+            found.addAll(row);
+        }
+        return found;
+    }
+
+    List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax) {
+        lifetime.checkRunning();
+        List<@Nullable List<KeyValue>> found =
+                snapshots.unvalidatedReader().scanEach(ranges, rowsMax);
+        for (int i = 0; i < ranges.size(); i++) {
+            List<KeyValue> rows = found.get(i);
+            if (rows != null) {
+                keepPrefetched(ranges.get(i), rows);
+            }
+        }
+        return found;
+    }
+
+    void dropPrefetched() {
+        prefetched = null;
+    }
+
+    private void keepPrefetched(KeyRange range, List<KeyValue> rows) {
+        if (prefetched == null || !prefetched.snapshot().equals(snapshots.timestamp())) {
+            prefetched = new PrefetchedRows(snapshots.timestamp());
+        }
+        prefetched.put(range, rows);
+    }
+
+    /// The key's row or none, which counts as read. Null if it was not prefetched.
+    private @Nullable List<KeyValue> readPrefetched(ByteSlice key) {
+        List<KeyValue> row = prefetched == null ? null : prefetchedIn(rangeOf(key));
+        if (row != null) {
+            countAsRead(key);
+        }
+        return row;
+    }
+
+    private @Nullable List<KeyValue> prefetchedIn(KeyRange range) {
+        return prefetched != null && prefetched.snapshot().equals(snapshots.timestampIfChosen())
+                ? prefetched.get(range)
+                : null;
+    }
+
+    private static KeyRange rangeOf(ByteSlice key) {
+        return new KeyRange(key, key.successor());
     }
 
     @Nullable ProgramCursor run(List<KeyRange> ranges, Program program) {
@@ -132,6 +224,7 @@ final class TransactionReads {
     }
 
     void release() {
+        dropPrefetched();
         if (readSet != null) {
             readSet.release();
         }

@@ -11,6 +11,7 @@ import io.quorate.sql.exec.dml.DeleteOperator;
 import io.quorate.sql.exec.dml.InsertOperator;
 import io.quorate.sql.exec.dml.LockRowsOperator;
 import io.quorate.sql.exec.dml.MergeOperator;
+import io.quorate.sql.exec.dml.NumberingOperator;
 import io.quorate.sql.exec.dml.UpdateOperator;
 import io.quorate.sql.exec.dml.UpsertOperator;
 import io.quorate.sql.exec.join.HashJoinOperator;
@@ -60,12 +61,20 @@ final class Operators implements OperatorFactory {
 
     @Override
     public Operator create(PlanNode node, Frame frame) {
-        Operator operator = make(node, frame);
+        return measured(make(node, frame), node, frame);
+    }
+
+    private static Operator measured(Operator operator, PlanNode node, Frame frame) {
         Meter meter = frame.context().meter();
         return meter == null ? operator : new MeasuredOperator(operator, meter, node);
     }
 
     private Operator make(PlanNode node, Frame frame) {
+        PlanNode.Filter split = frame.run().batching().splitScan(node);
+        if (split != null) {
+            return new RowOperators.FilterOperator(
+                    frame.lookingAhead(split, make(split.input(), frame)), split, frame);
+        }
         return switch (node) {
             case PlanNode.TableScan scan -> new TableScanOperator(scan, frame);
             case PlanNode.IndexScan scan -> new IndexScanOperator(scan, frame);
@@ -73,13 +82,12 @@ final class Operators implements OperatorFactory {
             case PlanNode.Values values -> new RowOperators.ValuesOperator(values, frame);
             case PlanNode.FunctionScan scan -> new SetOperators.FunctionScanOperator(scan, frame);
             case PlanNode.Project project ->
-                    new RowOperators.ProjectOperator(
-                            create(project.input(), frame), project, frame);
+                    new RowOperators.ProjectOperator(inputOf(project, frame), project, frame);
             case PlanNode.ProjectSet project ->
                     new SetOperators.ProjectSetOperator(
                             create(project.input(), frame), project, frame);
             case PlanNode.Filter filter ->
-                    new RowOperators.FilterOperator(create(filter.input(), frame), filter, frame);
+                    new RowOperators.FilterOperator(inputOf(filter, frame), filter, frame);
             case PlanNode.HashJoin join -> new HashJoinOperator(join, frame);
             case PlanNode.NestedLoop join -> new NestedLoopOperator(join, frame);
             case PlanNode.LookupJoin join -> new LookupJoinOperator(join, frame);
@@ -112,7 +120,7 @@ final class Operators implements OperatorFactory {
             case PlanNode.LockRows lock ->
                     new LockRowsOperator(create(lock.input(), frame), lock, frame);
             case PlanNode.Insert insert -> {
-                Operator input = create(insert.input(), frame);
+                Operator input = rowsToInsert(insert, frame);
                 PlanNode.OnConflict conflict = insert.conflict();
                 yield conflict == null
                         ? new InsertOperator(input, insert, frame)
@@ -125,6 +133,20 @@ final class Operators implements OperatorFactory {
             case PlanNode.Delete delete ->
                     new DeleteOperator(create(delete.input(), frame), delete, frame);
         };
+    }
+
+    private Operator inputOf(PlanNode.Single node, Frame frame) {
+        return frame.lookingAhead(node, create(node.input(), frame));
+    }
+
+    private Operator rowsToInsert(PlanNode.Insert insert, Frame frame) {
+        Integer position = frame.run().batching().sequenceColumn(insert);
+        return position != null && insert.input() instanceof PlanNode.Project project
+                ? measured(
+                        new NumberingOperator(inputOf(project, frame), project, position, frame),
+                        project,
+                        frame)
+                : create(insert.input(), frame);
     }
 
     /// The outermost frame of a run that is no [Execution].

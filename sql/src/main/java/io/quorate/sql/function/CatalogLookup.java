@@ -19,6 +19,10 @@ public interface CatalogLookup {
         return nextSequenceValue(sequenceOid);
     }
 
+    /// Hints that exactly so many values of one sequence are drawn next and cast to a type, with nothing in between; 0 ends
+    /// the hint. They may then be fetched together.
+    default void expectSequenceValues(int count, SqlType type) {}
+
     /// 55000 where the session has not drawn from the sequence.
     long currentSequenceValue(long sequenceOid);
 

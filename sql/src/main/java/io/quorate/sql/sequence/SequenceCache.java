@@ -20,12 +20,16 @@ public final class SequenceCache {
     }
 
     /// `nextval`; SEQUENCE_LIMIT_EXCEEDED if no value is left.
-    public long next(SequenceDescriptor sequence) {
+    ///
+    /// @param wanted how many values the caller is certain to take now, this one included
+    public long next(SequenceDescriptor sequence, int wanted) {
         Batch batch = cached.remove(sequence.oid());
         ValueRange values =
                 batch != null && batch.sequence().equals(sequence)
                         ? batch.values()
-                        : sequences.draw(sequence);
+                        : sequences.draw(
+                                sequence,
+                                Math.ceilDiv(wanted, sequence.cache()) * sequence.cache());
         if (values.count() == 0) {
             boolean up = sequence.increment() > 0;
             throw new QuorateException(

@@ -62,13 +62,10 @@ public final class Sequences {
         return store.newestWrite();
     }
 
-    /// As many values as the sequence caches, or fewer at its bound; empty if it is exhausted.
-    ValueRange draw(SequenceDescriptor sequence) {
+    /// So many values, or fewer at the sequence's bound; empty if it is exhausted.
+    ValueRange draw(SequenceDescriptor sequence, long count) {
         Progression progression = Progression.of(sequence);
-        return route(
-                sequence,
-                sequence.cache(),
-                slot -> drawHere(slot, env.node(), progression, sequence.cache()));
+        return route(sequence, count, slot -> drawHere(slot, env.node(), progression, count));
     }
 
     void set(SequenceDescriptor sequence, long value, boolean called) {

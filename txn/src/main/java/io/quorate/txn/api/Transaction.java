@@ -104,6 +104,22 @@ public interface Transaction {
         return all;
     }
 
+    /// Hints that the statement will read these keys, one by one or together: fetches them now. No read's result changes,
+    /// and a key counts as read only when it is. At most a few megabytes are kept, until [#dropPrefetched] or the next
+    /// statement.
+    ///
+    /// @return the committed rows among them, without this transaction's writes; null if they were not fetched
+    default @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
+        return null;
+    }
+
+    /// As [#prefetch], for later scans of exactly these ranges. Arguments and result are as in [#scanEach].
+    default List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax) {
+        return Collections.nCopies(ranges.size(), null);
+    }
+
+    default void dropPrefetched() {}
+
     /// The rows of a range in key order, or backwards. Fetched in pages; close it when done early.
     /// `expectedRows` sizes the first page: 0 when unknown.
     RowCursor scan(KeyRange range, boolean reverse, int expectedRows);

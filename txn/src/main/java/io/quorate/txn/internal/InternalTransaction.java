@@ -2,6 +2,7 @@ package io.quorate.txn.internal;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
@@ -42,6 +43,15 @@ public interface InternalTransaction extends Transaction {
 
     @Override
     @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode);
+
+    @Override
+    @Nullable List<KeyValue> prefetch(List<ByteSlice> keys);
+
+    @Override
+    List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax);
+
+    @Override
+    void dropPrefetched();
 
     @Override
     void changesKeyOf(ByteSlice key);

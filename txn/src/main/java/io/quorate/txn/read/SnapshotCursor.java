@@ -53,6 +53,13 @@ public final class SnapshotCursor implements RowCursor {
         this.pageRows = expectedRows <= 0 ? FIRST_PAGE_ROWS : Math.min(expectedRows, PAGE_ROWS_MAX);
     }
 
+    /// Before the first row: the snapshot's rows of the range are these, in key order, and none is fetched.
+    public SnapshotCursor over(List<KeyValue> rows) {
+        page = reverse ? rows.reversed() : rows;
+        rest = null;
+        return this;
+    }
+
     @Override
     public @Nullable KeyValue next() {
         while (true) {

@@ -18,6 +18,7 @@ import io.quorate.sql.exec.constraint.ConstraintChecks.Referring;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.TableKeys;
 import io.quorate.sql.row.TableRows;
@@ -28,6 +29,7 @@ import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,11 @@ import org.jspecify.annotations.Nullable;
 public final class ConstraintChecker {
     private static final int LOCK_BATCH_KEYS = 512;
 
+    /// How far into the queue the next keys of a foreign key are looked for.
+    private static final int LOOKAHEAD_CHECKS = 2_048;
+
+    private final IdentityHashMap<TableKeys.Dependent, Invocations> searches =
+            new IdentityHashMap<>(0);
     private final Deque<Referring> referring;
     private final Deque<Gone> gone;
     private final Deque<Distinct> distinct;
@@ -133,7 +140,13 @@ public final class ConstraintChecker {
             return;
         }
         @Nullable Object[] values = values(change.oldRow(), dependent.referenced());
-        Operator rows = frame.statement().invoke(values).operator(dependent.rows());
+        Invocations series =
+                gone.isEmpty()
+                        ? null
+                        : searches.computeIfAbsent(
+                                dependent,
+                                _ -> new Invocations(count -> queuedKeys(dependent, count)));
+        Operator rows = frame.statement().invoke(values, series).operator(dependent.rows());
         int width = dependent.table().rows().table().columns().size();
         boolean stillReferring = false;
         try (TargetRows targets = TargetRows.read(rows, width, lockFor(change, action), frame)) {
@@ -150,6 +163,22 @@ public final class ConstraintChecker {
         if (stillReferring) {
             handle(change, Action.NO_ACTION, frame);
         }
+    }
+
+    /// The next keys whose referring rows will be searched for through one foreign key.
+    @SuppressWarnings("ReferenceEquality") // Tables refer to each other in circles.
+    private List<@Nullable Object[]> queuedKeys(TableKeys.Dependent dependent, int count) {
+        List<@Nullable Object[]> keys = new ArrayList<>();
+        int seen = 0;
+        for (Gone queued : gone) {
+            if (keys.size() == count || ++seen > LOOKAHEAD_CHECKS) {
+                break;
+            }
+            if (queued.dependent() == dependent) {
+                keys.add(values(queued.oldRow(), dependent.referenced()));
+            }
+        }
+        return keys;
     }
 
     /// The lock that an action takes on the referring rows.

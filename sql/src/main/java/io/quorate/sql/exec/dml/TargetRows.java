@@ -24,6 +24,7 @@ import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +154,23 @@ final class TargetRows implements AutoCloseable {
 
     HeldRows rows() {
         return rows;
+    }
+
+    /// Reads [#rows] from the first.
+    Operator operator() {
+        Iterator<@Nullable Object[]> rest = rows.iterator();
+        return new Operator() {
+            @Override
+            public void open() {}
+
+            @Override
+            public @Nullable Object @Nullable [] next() {
+                return rest.hasNext() ? rest.next() : null;
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override

@@ -38,10 +38,13 @@ public final class UpdateOperator extends ChangeOperator {
         RowWriter writer = new RowWriter(node.table(), frame());
         // Each the source row, the new row and the new key.
         HeldRows changes = frame().run().workspace().holdRows();
-        for (@Nullable Object[] source : targets.rows()) {
+        Operator sources = frame().lookingAhead(node, targets.operator());
+        sources.open();
+        for (@Nullable Object[] source = sources.next(); source != null; source = sources.next()) {
             Cancellation.step();
             changes.add(prepare(writer, source, targets.keyOf(source), width));
         }
+        sources.close();
         targets.close();
         for (@Nullable Object[] change : changes) {
             Change each = changeOf(change, width);

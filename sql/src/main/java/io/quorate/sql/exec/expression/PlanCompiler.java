@@ -1,5 +1,7 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.plan.ConversionPlan;
@@ -10,6 +12,7 @@ import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
 import io.quorate.sql.plan.TableKeys;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -23,12 +26,20 @@ public final class PlanCompiler {
     /// Foreign keys may form cycles.
     private final Set<TableKeys> visited = new HashSet<>();
 
+    private final Batching batching = new Batching();
+
+    /// The nodes that have exactly one source of side effects in or below them.
+    private final Set<PlanNode> withOneEffect = Collections.newSetFromMap(new IdentityHashMap<>(8));
+
+    /// How many nodes and expressions with side effects were met so far.
+    private int effects;
+
     private PlanCompiler() {}
 
     public static Evaluators compile(List<PlanNode> roots) {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(compiler::node);
-        return new Evaluators(compiler.compiled);
+        return new Evaluators(compiler.compiled, compiler.batching);
     }
 
     public static Evaluators compile(ConversionPlan conversion) {
@@ -36,19 +47,29 @@ public final class PlanCompiler {
         compiler.scalars(conversion.columns());
         compiler.generated(conversion.generated());
         compiler.checks(conversion.checks());
-        return new Evaluators(compiler.compiled);
+        return new Evaluators(compiler.compiled, compiler.batching);
     }
 
     public static Evaluators compileGenerated(List<PlanNode.GeneratedColumn> columns) {
         PlanCompiler compiler = new PlanCompiler();
         compiler.generated(columns);
-        return new Evaluators(compiler.compiled);
+        return new Evaluators(compiler.compiled, compiler.batching);
     }
 
     private void node(PlanNode node) {
+        int effectsBefore = effects;
         for (PlanNode part : PhysicalPlan.partsOf(node)) {
             node(part);
         }
+
+        if (BatchingRules.looksAhead(node, effects == effectsBefore)) {
+            batching.addLookahead(node);
+        }
+        PlanNode.Filter split = BatchingRules.splitScan(node);
+        if (split != null) {
+            batching.addSplitScan(node, split);
+        }
+        effects += BatchingRules.hasEffects(node) ? 1 : 0;
         switch (node) {
             case PlanNode.TableScan scan -> scalar(scan.filter());
             case PlanNode.IndexScan scan -> access(scan.access(), scan.filter());
@@ -85,6 +106,9 @@ public final class PlanCompiler {
             case PlanNode.SetOperation _, PlanNode.With _, PlanNode.CommonScan _ -> {}
             case PlanNode.Recursive _, PlanNode.LockRows _, PlanNode.Materialize _ -> {}
         }
+        if (effects == effectsBefore + 1) {
+            withOneEffect.add(node);
+        }
     }
 
     private PlanCompiler access(IndexAccess access, @Nullable Scalar filter) {
@@ -113,6 +137,12 @@ public final class PlanCompiler {
 
     private void insert(PlanNode.Insert insert) {
         table(insert.table()).scalars(insert.returning());
+        if (insert.input() instanceof PlanNode.Project project && withOneEffect.contains(project)) {
+            int position = BatchingRules.sequenceColumn(project);
+            if (position >= 0) {
+                batching.addSequenceColumn(insert, position);
+            }
+        }
         PlanNode.OnConflict conflict = insert.conflict();
         if (conflict != null) {
             scalars(conflict.values()).scalar(conflict.filter());
@@ -162,7 +192,11 @@ public final class PlanCompiler {
     }
 
     private PlanCompiler scalar(@Nullable Scalar scalar) {
-        if (scalar == null || compiled.containsKey(scalar)) {
+        if (scalar == null) {
+            return this;
+        }
+        effects += Exprs.hasSideEffects(scalar.expr()) ? 1 : 0;
+        if (compiled.containsKey(scalar)) {
             return this;
         }
         compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));

@@ -44,6 +44,10 @@ final class SubqueryEvaluator implements Evaluator {
     private final Object cacheKey;
     private final boolean readsRow;
     private final boolean isVolatile;
+
+    /// Whether the arguments of later rows may be computed ahead.
+    private final boolean isPredictable;
+
     private final List<CommonTable.Key> outerTables;
     private final SqlType @Nullable [] hashTypes;
 
@@ -56,6 +60,8 @@ final class SubqueryEvaluator implements Evaluator {
         this.cacheKey = subquery.initPlan() == 0 ? this : new InitPlanKey(subquery.initPlan());
         this.readsRow = !subquery.arguments().stream().allMatch(Expr.Correlated.class::isInstance);
         this.isVolatile = Rels.isVolatile(subquery.query());
+        this.isPredictable =
+                readsRow && subquery.arguments().stream().allMatch(BatchingRules::isRepeatable);
         this.outerTables =
                 Rels.outerTables(subquery.query()).stream().map(CommonTable.Key::new).toList();
         this.hashTypes = hashTypes(subquery);
@@ -65,9 +71,9 @@ final class SubqueryEvaluator implements Evaluator {
     public @Nullable Object evaluate(Frame frame, @Nullable Object[] row) {
         @Nullable Object[] values = Evaluator.all(arguments, frame, row);
         return switch (subquery.kind()) {
-            case SCALAR -> memo(frame, values, this::scalar);
-            case EXISTS -> memo(frame, values, this::exists);
-            case ARRAY -> memo(frame, values, this::array);
+            case SCALAR -> memo(frame, row, values, this::scalar);
+            case EXISTS -> memo(frame, row, values, this::exists);
+            case ARRAY -> memo(frame, row, values, this::array);
             case ANY, ALL -> quantified(frame, row, values);
         };
     }
@@ -76,9 +82,13 @@ final class SubqueryEvaluator implements Evaluator {
         @Nullable Object compute(Frame frame);
     }
 
-    private @Nullable Object memo(Frame frame, @Nullable Object[] values, Computation computation) {
+    private @Nullable Object memo(
+            Frame frame,
+            @Nullable Object[] row,
+            @Nullable Object[] values,
+            Computation computation) {
         if (isVolatile && readsRow) {
-            return run(frame, values, computation);
+            return run(frame, row, values, computation);
         }
         Frame home = isVolatile && values.length > 0 ? frame : frame.innermostWith(outerTables);
         SubqueryCache cache =
@@ -91,7 +101,7 @@ final class SubqueryEvaluator implements Evaluator {
         if (all != null) {
             return all.valueIn(frame.invoke(values));
         }
-        Object result = run(frame, values, computation);
+        Object result = run(frame, row, values, computation);
         if (key == null) {
             return result;
         }
@@ -104,9 +114,13 @@ final class SubqueryEvaluator implements Evaluator {
         return result;
     }
 
-    private static @Nullable Object run(
-            Frame frame, @Nullable Object[] values, Computation computation) {
-        Frame invocation = frame.invoke(values);
+    private @Nullable Object run(
+            Frame frame,
+            @Nullable Object[] row,
+            @Nullable Object[] values,
+            Computation computation) {
+        Frame invocation =
+                frame.invoke(values, isPredictable ? frame.seriesFrom(row, arguments) : null);
         try {
             return computation.compute(invocation);
         } finally {
@@ -216,7 +230,7 @@ final class SubqueryEvaluator implements Evaluator {
     private @Nullable Object quantified(
             Frame frame, @Nullable Object[] row, @Nullable Object[] values) {
         @Nullable Object[] operands = Evaluator.all(left, frame, row);
-        Object answers = memo(frame, values, this::answers);
+        Object answers = memo(frame, row, values, this::answers);
         if (!(answers instanceof Answers found)) {
             return null;
         }

@@ -22,7 +22,7 @@ public final class LateralJoinOperator implements Operator {
 
     public LateralJoinOperator(PlanNode.LateralJoin node, Frame frame) {
         this.node = node;
-        this.left = frame.operator(node.left());
+        this.left = frame.lookingAhead(node, frame.operator(node.left()));
         this.arguments = frame.evaluators(node.arguments());
         this.frame = frame;
     }
@@ -72,7 +72,9 @@ public final class LateralJoinOperator implements Operator {
         }
         Cancellation.step();
         matched = false;
-        invocation = frame.invoke(Evaluator.all(arguments, frame, row));
+        invocation =
+                frame.invoke(
+                        Evaluator.all(arguments, frame, row), frame.seriesFrom(row, arguments));
         Operator opened = invocation.operator(node.right());
         right = opened;
         opened.open();

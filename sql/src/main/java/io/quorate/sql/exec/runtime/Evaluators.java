@@ -7,10 +7,16 @@ import java.util.IdentityHashMap;
 /// The compiled forms of a plan's expressions. Immutable, and shared by all runs of the plan.
 public final class Evaluators {
     private final IdentityHashMap<Scalar, Evaluator> compiled;
+    private final Batching batching;
 
-    /// @param compiled must not be changed afterwards
-    public Evaluators(IdentityHashMap<Scalar, Evaluator> compiled) {
+    /// @param compiled must not be changed afterwards, nor `batching`
+    public Evaluators(IdentityHashMap<Scalar, Evaluator> compiled, Batching batching) {
+        this.batching = batching;
         this.compiled = compiled;
+    }
+
+    Batching batching() {
+        return batching;
     }
 
     Evaluator of(Scalar scalar) {

@@ -26,6 +26,10 @@ public final class Frame {
     // Looked up by key only, never walked. Most frames keep nothing.
     private @Nullable Map<Object, Object> computed;
     private @Nullable List<Resource> resources;
+    private @Nullable Invocations series;
+
+    /// The one that gave a row last.
+    private @Nullable Lookahead lookahead;
 
     private Frame(
             @Nullable Run run,
@@ -50,6 +54,39 @@ public final class Frame {
     /// For a subquery invoked from this frame.
     public Frame invoke(@Nullable Object[] newArguments) {
         return new Frame(run, call, this, newArguments);
+    }
+
+    /// As [#invoke(Object[])], for one of a series.
+    public Frame invoke(@Nullable Object[] newArguments, @Nullable Invocations newSeries) {
+        Frame invocation = invoke(newArguments);
+        invocation.series = newSeries;
+        return invocation;
+    }
+
+    /// The series that this invocation belongs to; null if nothing is known of later ones.
+    public @Nullable Invocations series() {
+        return series;
+    }
+
+    /// Another invocation of the same plan.
+    public Frame withArguments(@Nullable Object[] newArguments) {
+        return new Frame(run, call, outer, newArguments);
+    }
+
+    /// The series of a plan that is invoked for this row and those after it; null if they are not known.
+    ///
+    /// @param newArguments without side effects
+    public @Nullable Invocations seriesFrom(@Nullable Object[] row, Evaluator[] newArguments) {
+        return lookahead == null ? null : lookahead.invocationsOf(newArguments, row);
+    }
+
+    void setLookahead(Lookahead newLookahead) {
+        lookahead = newLookahead;
+    }
+
+    /// The input of a node, behind a [Lookahead] if the node can use one.
+    public Operator lookingAhead(PlanNode node, Operator input) {
+        return run().batching().looksAhead(node) ? new Lookahead(input, this) : input;
     }
 
     public Run run() {

@@ -192,6 +192,21 @@ final class PendingWrites implements InternalTransaction {
     }
 
     @Override
+    public @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
+        return transaction.prefetch(keys);
+    }
+
+    @Override
+    public List<@Nullable List<KeyValue>> prefetchEach(List<KeyRange> ranges, int rowsMax) {
+        return transaction.prefetchEach(ranges, rowsMax);
+    }
+
+    @Override
+    public void dropPrefetched() {
+        transaction.dropPrefetched();
+    }
+
+    @Override
     public RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
         return transaction.scan(range, reverse, expectedRows);
     }

@@ -62,6 +62,10 @@ public final class Run {
         return evaluators;
     }
 
+    public Batching batching() {
+        return evaluators.batching();
+    }
+
     OperatorFactory operators() {
         return operators;
     }

@@ -3,6 +3,7 @@ package io.quorate.sql.exec.scan;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Invocations;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ public final class IndexScanOperator implements Operator {
 
     @Override
     public void open() {
+        Invocations series = frame.series();
+        if (series != null) {
+            series.stateOf(node, () -> new ScanPrefetcher(node, expectedRows > 0))
+                    .beforeScan(frame, series, expectedRows);
+        }
         reader.start(Evaluator.NO_ROW, expectedRows);
     }
 

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.sequence.SequenceCache;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,11 @@ public final class SessionSequences {
     /// The sequence of `lastval`; 0 for none.
     private long lastOid;
 
+    /// How many values are about to be drawn, and the type that they are cast to.
+    private int expectedValues;
+
+    private SqlType expectedType = SqlType.INT8;
+
     public SessionSequences(Sequences sequences, SessionScope session) {
         this.sequences = sequences;
         this.session = session;
@@ -38,6 +44,11 @@ public final class SessionSequences {
         lastOid = 0;
     }
 
+    void expect(int count, SqlType type) {
+        expectedValues = count;
+        expectedType = type;
+    }
+
     long next(Schema schema, long oid, Transaction transaction) {
         requireEither(Right.USAGE, Right.UPDATE, find(schema, oid));
         return nextIdentity(schema, oid, transaction);
@@ -47,7 +58,12 @@ public final class SessionSequences {
     long nextIdentity(Schema schema, long oid, Transaction transaction) {
         SequenceDescriptor sequence = find(schema, oid);
         requireWritable("nextval()", sequence);
-        long value = cache.next(sequence);
+        // A cast that fails would leave values drawn and unused.
+        long value =
+                cache.next(
+                        sequence,
+                        expectedValues > 1 && fits(sequence, expectedType) ? expectedValues : 1);
+        expectedValues = Math.max(0, expectedValues - 1);
         transaction.dependOn(sequences.loggedAt());
         currentValues.put(oid, value);
         lastOid = oid;
@@ -93,6 +109,14 @@ public final class SessionSequences {
         requireEither(Right.USAGE, Right.SELECT, sequence);
         SequencePosition at = sequences.position(sequence);
         return at.called() ? (Long) at.value() : null;
+    }
+
+    private static boolean fits(SequenceDescriptor sequence, SqlType type) {
+        long min = sequence.minimum();
+        long max = sequence.maximum();
+        return type.equals(SqlType.INT8)
+                || (type.equals(SqlType.INT4) && min == (int) min && max == (int) max)
+                || (type.equals(SqlType.INT2) && min == (short) min && max == (short) max);
     }
 
     private void requireEither(Right one, Right other, SequenceDescriptor sequence) {

@@ -172,6 +172,11 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
     }
 
     @Override
+    public void expectSequenceValues(int count, SqlType type) {
+        functions.sequences().expect(count, type);
+    }
+
+    @Override
     public long currentSequenceValue(long sequenceOid) {
         return functions.sequences().current(schema, sequenceOid);
     }

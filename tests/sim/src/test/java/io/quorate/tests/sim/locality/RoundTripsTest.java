@@ -12,11 +12,18 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Holds every [Operation] to its row in `round-trips.txt`, and the product's count to the simulated time.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RoundTripsTest {
     /// The cheapest run counts. Others also fill caches, renew a lease or log a sequence ahead.
     private static final int RUNS = 4;
@@ -78,6 +85,7 @@ class RoundTripsTest {
     }
 
     @Test
+    @Order(1) // Other tests change the same shop.
     void aFarClientWaitsNoLongerThanBefore() {
         SoftAssertions.assertSoftly(softly ->
                 limits.forEach((operation, row) ->
@@ -125,6 +133,41 @@ class RoundTripsTest {
                 .contains(
                         "Round Trips: " + (far.roundTrips() - before),
                         "Node: " + far.gateway().value());
+    }
+
+    /// Each handles 79 rows or more.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT (SELECT email FROM customers c WHERE c.id = p.id) FROM products p WHERE id <= 100",
+                "SELECT (SELECT max(total) FROM orders o WHERE o.customer = c.id) FROM customers c WHERE id <= 100",
+                "SELECT EXISTS (SELECT FROM lines WHERE order_id = o.id AND line > 2) FROM orders o WHERE id <= 100",
+                "SELECT id FROM orders o WHERE id <= 100 AND total < (SELECT sum(quantity) FROM lines WHERE order_id = o.id)",
+                "SELECT l.* FROM orders o, LATERAL (SELECT * FROM lines WHERE order_id = o.id ORDER BY line DESC LIMIT 1) l WHERE id <= 100",
+                "SELECT id FROM customers c WHERE balance > (SELECT price FROM products p WHERE p.id = c.id)",
+                "UPDATE orders o SET total = (SELECT sum(quantity) FROM lines WHERE order_id = o.id) WHERE id <= 100",
+                "DELETE FROM orders WHERE id BETWEEN 901 AND 1000",
+                "DELETE FROM customers WHERE id BETWEEN 221 AND 299",
+                "INSERT INTO orders (total) SELECT i FROM generate_series(1, 100) i",
+                "INSERT INTO orders (total) SELECT i FROM generate_series(1, 100) i ON CONFLICT DO NOTHING"
+            })
+    void noStatementWaitsOncePerRow(String statement) {
+        assertThat(far.measure(List.of(List.of(statement))).counted())
+                .as("%s", far.ask("EXPLAIN " + statement))
+                .isLessThan(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "(SELECT price FROM products p WHERE p.id = c.id), UPDATE products SET price = price + 1 WHERE id = 9",
+        "(SELECT count(*) FROM lines WHERE order_id = c.id), 'INSERT INTO lines VALUES (9, 6, 1, 1)'"
+    })
+    void aSerializableCommitValidatesPrefetchedRows(String subquery, String change) {
+        far.ask("BEGIN ISOLATION LEVEL SERIALIZABLE");
+        far.ask("SELECT " + subquery + " FROM customers c WHERE id <= 10");
+        far.ask("UPDATE customers SET balance = balance + 1 WHERE id = 500");
+        far.runElsewhere(change);
+        assertThat(far.failureOf("COMMIT")).isEqualTo("40001");
     }
 
     private static long cheapest(Shop shop, Operation operation, int firstRun) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sim.DiskSpeed;
 import io.quorate.sim.LinkQuality;
 import io.quorate.sim.SimWorld;
@@ -106,6 +107,25 @@ final class Shop implements AutoCloseable {
     /// The rows of a statement of the client.
     List<String> ask(String statement) {
         return ask(client, statement);
+    }
+
+    /// The SQLSTATE of a statement of the client; empty if it succeeds.
+    String failureOf(String statement) {
+        return world.call(
+                client.env(),
+                () -> {
+                    try {
+                        client.sql().execute(statement);
+                        return "";
+                    } catch (QuorateException error) {
+                        return error.code().sqlState();
+                    }
+                });
+    }
+
+    /// Runs a statement in a session on the oracle's node.
+    void runElsewhere(String statement) {
+        ask(owner, statement);
     }
 
     private List<String> ask(Connection connection, String statement) {

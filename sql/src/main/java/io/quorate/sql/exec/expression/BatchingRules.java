@@ -1,0 +1,103 @@
+package io.quorate.sql.exec.expression;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.exec.runtime.Batching;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.Scalar;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Decides a plan's [Batching].
+final class BatchingRules {
+    private BatchingRules() {}
+
+    /// Whether it matters when and how far the node itself runs. A common table may hide anything, and a system view may
+    /// show the state of a sequence.
+    static boolean hasEffects(PlanNode node) {
+        return node instanceof PlanNode.LockRows
+                || node instanceof PlanNode.CommonScan
+                || node instanceof PlanNode.ViewScan
+                || node instanceof PlanNode.Recursive;
+    }
+
+    /// @param isInputPure whether nothing below the node has side effects
+    static boolean looksAhead(PlanNode node, boolean isInputPure) {
+        if (node instanceof PlanNode.Project project) {
+            return isInputPure && isCorrelated(project.expressions());
+        }
+        if (node instanceof PlanNode.Filter filter) {
+            return isInputPure && isCorrelated(List.of(filter.condition()));
+        }
+        if (node instanceof PlanNode.LateralJoin join) {
+            return isInputPure
+                    && join.arguments().stream().allMatch(each -> isRepeatable(each.expr()));
+        }
+        // An update has read all its rows before it computes one.
+        return node instanceof PlanNode.Update update && isCorrelated(update.values());
+    }
+
+    /// See [Batching#splitScan]; null for other nodes.
+    static PlanNode.@Nullable Filter splitScan(PlanNode node) {
+        if (node instanceof PlanNode.TableScan scan
+                && scan.filter() != null
+                && isCorrelated(List.of(scan.filter()))) {
+            return new PlanNode.Filter(
+                    new PlanNode.TableScan(
+                            scan.table(), scan.alias(), scan.withKey(), null, scan.rows()),
+                    scan.filter(),
+                    scan.rows());
+        }
+        if (node instanceof PlanNode.IndexScan scan
+                && scan.filter() != null
+                && isCorrelated(List.of(scan.filter()))) {
+            return new PlanNode.Filter(
+                    new PlanNode.IndexScan(
+                            scan.table(),
+                            scan.alias(),
+                            scan.withKey(),
+                            scan.access(),
+                            null,
+                            scan.rows()),
+                    scan.filter(),
+                    scan.rows());
+        }
+        return null;
+    }
+
+    /// Whether computing it ahead, and then again, changes nothing and reads no table.
+    static boolean isRepeatable(Expr expr) {
+        return !Exprs.isVolatile(expr) && !Exprs.containsSubquery(expr);
+    }
+
+    /// The position of the only expression with side effects, if that is a `nextval` of one sequence; else -1.
+    static int sequenceColumn(PlanNode.Project project) {
+        if (project.input() instanceof PlanNode.Values values && values.tuples().size() < 2) {
+            return -1;
+        }
+        int position = -1;
+        for (int i = 0; i < project.expressions().size(); i++) {
+            Expr expr = project.expressions().get(i).expr();
+            if (Exprs.hasSideEffects(expr)) {
+                if (position >= 0 || !isNextval(expr)) {
+                    return -1;
+                }
+                position = i;
+            }
+        }
+        return position;
+    }
+
+    private static boolean isNextval(Expr expr) {
+        return (expr instanceof Expr.Cast cast ? cast.operand() : expr) instanceof Expr.Call call
+                && call.callee().name().equals("nextval")
+                && call.children().stream()
+                        .allMatch(each -> Exprs.isRowless(each) && isRepeatable(each));
+    }
+
+    private static boolean isCorrelated(List<Scalar> scalars) {
+        return scalars.stream()
+                .flatMap(scalar -> scalar.subplans().stream())
+                .anyMatch(subplan -> !subplan.isIndependent());
+    }
+}

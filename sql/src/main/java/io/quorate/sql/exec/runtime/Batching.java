@@ -1,0 +1,43 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.sql.plan.PlanNode;
+import java.util.IdentityHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Which nodes of a plan may work ahead of their row, to wait for other nodes once for many rows. Filled in when the plan is
+/// compiled, and shared by all its runs.
+public final class Batching {
+    private final IdentityHashMap<PlanNode, Boolean> lookingAhead = new IdentityHashMap<>(0);
+    private final IdentityHashMap<PlanNode, PlanNode.Filter> splitScans = new IdentityHashMap<>(0);
+    private final IdentityHashMap<PlanNode.Insert, Integer> sequenceColumns =
+            new IdentityHashMap<>(0);
+
+    /// @param filter over the scan without its filter
+    public void addSplitScan(PlanNode scan, PlanNode.Filter filter) {
+        splitScans.put(scan, filter);
+        addLookahead(filter);
+    }
+
+    public void addLookahead(PlanNode node) {
+        lookingAhead.put(node, true);
+    }
+
+    public void addSequenceColumn(PlanNode.Insert node, int position) {
+        sequenceColumns.put(node, position);
+    }
+
+    /// Whether the node invokes a correlated plan for each row of an input that a [Lookahead] may read.
+    public boolean looksAhead(PlanNode node) {
+        return !lookingAhead.isEmpty() && lookingAhead.containsKey(node);
+    }
+
+    /// What runs in place of a scan whose filter has a correlated subquery, so that a [Lookahead] fits in between.
+    public PlanNode.@Nullable Filter splitScan(PlanNode node) {
+        return splitScans.isEmpty() ? null : splitScans.get(node);
+    }
+
+    /// The position of the `nextval` in the projection that feeds an INSERT, if nothing else there has side effects.
+    public @Nullable Integer sequenceColumn(PlanNode.Insert node) {
+        return sequenceColumns.get(node);
+    }
+}

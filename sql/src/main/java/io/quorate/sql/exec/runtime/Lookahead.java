@@ -1,0 +1,134 @@
+package io.quorate.sql.exec.runtime;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.type.ValueSize;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Passes on the rows of an input that has no side effects, and tells the subqueries that are evaluated over a row what
+/// follows it. It reads ahead only when one asks. An error that it meets there is thrown when its row's turn has come.
+public final class Lookahead implements Operator {
+    /// Of the rows that are read ahead, and of the arguments that are computed from them.
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final Operator input;
+    private final Frame frame;
+    private final Deque<@Nullable Object[]> ahead = new ArrayDeque<>();
+    private final IdentityHashMap<Evaluator[], Invocations> invocations = new IdentityHashMap<>(2);
+    private @Nullable Object @Nullable [] current;
+    private long aheadBytes;
+    private boolean isDrained;
+    private @Nullable QuorateException failure;
+
+    /// 0 if unknown.
+    private int expectedRows;
+
+    private long givenRows;
+
+    public Lookahead(Operator input, Frame frame) {
+        this.input = input;
+        this.frame = frame;
+    }
+
+    @Override
+    public void restrict(int slot, JoinKeys keys) {
+        input.restrict(slot, keys);
+    }
+
+    @Override
+    public void expect(int rows) {
+        expectedRows = rows;
+        input.expect(rows);
+    }
+
+    @Override
+    public void open() {
+        input.open();
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        @Nullable Object[] row = ahead.poll();
+        if (row != null) {
+            aheadBytes -= ValueSize.ofRow(row);
+        } else if (failure != null) {
+            throw failure;
+        } else if (!isDrained) {
+            row = input.next();
+        }
+        current = row;
+        givenRows++;
+        frame.setLookahead(this);
+        return row;
+    }
+
+    /// The series of a plan that is invoked with these arguments for each row. Null if the row is not this one's last.
+    ///
+    /// @param arguments without side effects
+    @SuppressWarnings("ArrayEquals") // The same row, not an equal one.
+    @Nullable Invocations invocationsOf(Evaluator[] arguments, @Nullable Object[] row) {
+        return row != current
+                ? null
+                : invocations.computeIfAbsent(
+                        arguments, _ -> new Invocations(count -> upcoming(arguments, count)));
+    }
+
+    private List<@Nullable Object[]> upcoming(Evaluator[] arguments, int count) {
+        // Under a LIMIT: the rows that are missing, or past it, as many again as were needed so
+        // far.
+        long wanted =
+                expectedRows == 0
+                        ? count
+                        : Math.min(
+                                count,
+                                givenRows <= expectedRows ? expectedRows - givenRows : givenRows);
+        readAhead(wanted);
+        List<@Nullable Object[]> upcoming = new ArrayList<>();
+        long bytes = 0;
+        for (@Nullable Object[] row : ahead) {
+            if (upcoming.size() == wanted || bytes >= BYTES_MAX) {
+                break;
+            }
+            try {
+                upcoming.add(Evaluator.all(arguments, frame, row));
+            } catch (QuorateException _) {
+                // It is raised again if the subquery is evaluated for that row.
+                break;
+            }
+            bytes += ValueSize.ofRow(upcoming.getLast());
+        }
+        return upcoming;
+    }
+
+    private void readAhead(long rows) {
+        try {
+            while (!isDrained && ahead.size() < rows && aheadBytes < BYTES_MAX) {
+                Cancellation.step();
+                @Nullable Object[] row = input.next();
+                if (row == null) {
+                    isDrained = true;
+                } else {
+                    ahead.add(row);
+                    aheadBytes += ValueSize.ofRow(row);
+                }
+            }
+        } catch (QuorateException error) {
+            failure = error;
+            isDrained = true;
+        }
+        // The input may have one of its own.
+        frame.setLookahead(this);
+    }
+
+    @Override
+    public void close() {
+        current = null;
+        ahead.clear();
+        input.close();
+    }
+}
