@@ -138,7 +138,12 @@ public final class Backups implements BackupService {
         return new Graveyard() {
             @Override
             public Timestamp heldAt() {
-                return Timestamp.min(graveyard.heldAt(), held());
+                return heldAt(GarbageConfig.STANDARD.keptMillis());
+            }
+
+            @Override
+            public Timestamp heldAt(long keptMillis) {
+                return Timestamp.min(graveyard.heldAt(keptMillis), held(keptMillis));
             }
 
             @Override
@@ -156,8 +161,7 @@ public final class Backups implements BackupService {
 
     /// For a while after an outage, everything is kept that was kept when it began. Clients can then still ask for the
     /// outcome of the commits that it interrupted, and an incremental backup can follow a hold that ended during it.
-    private Timestamp held() {
-        long keptMillis = GarbageConfig.STANDARD.keptMillis();
+    private Timestamp held(long keptMillis) {
         ClockHistory history = clock == null ? null : clock.history();
         return own.call(transaction -> {
             long now = transaction.start().millis();

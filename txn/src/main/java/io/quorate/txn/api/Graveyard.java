@@ -27,6 +27,11 @@ public interface Graveyard {
         return Timestamp.MAX;
     }
 
+    /// As [#heldAt()], for a collector that keeps old versions this long.
+    default Timestamp heldAt(long keptMillis) {
+        return heldAt();
+    }
+
     /// All that was in these ranges is deleted.
     void buried(List<KeyRange> ranges);
 }

@@ -242,7 +242,8 @@ public final class GarbageCollector implements GarbageCollection {
         }
         // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
         return Timestamp.min(
-                Timestamp.max(oldest, before(now, KeepAlive.AGE_MILLIS_MAX)), graveyard.heldAt());
+                Timestamp.max(oldest, before(now, KeepAlive.AGE_MILLIS_MAX)),
+                graveyard.heldAt(config.keptMillis()));
     }
 
     private static Timestamp before(Timestamp now, long millis) {

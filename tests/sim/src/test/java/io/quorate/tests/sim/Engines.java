@@ -23,6 +23,16 @@ public final class Engines {
 
     private final Map<NodeId, QuorateSql> engines = new TreeMap<>();
 
+    private final GarbageConfig garbage;
+
+    public Engines() {
+        this(COLLECTED_SOON);
+    }
+
+    public Engines(GarbageConfig garbage) {
+        this.garbage = garbage;
+    }
+
     public void start(Cluster.Node node) {
         QuorateSql engine =
                 new QuorateSql(
@@ -35,8 +45,7 @@ public final class Engines {
                         PROCESSORS);
         engine.start();
         node.transactions()
-                .collectGarbage(
-                        node.tso().meta()::currentNodes, COLLECTED_SOON, engine.graveyard());
+                .collectGarbage(node.tso().meta()::currentNodes, garbage, engine.graveyard());
         engines.put(node.id(), engine);
     }
 

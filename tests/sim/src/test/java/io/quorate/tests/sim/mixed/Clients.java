@@ -35,7 +35,7 @@ final class Clients implements AutoCloseable {
 
     final SimWorld world;
     final Cluster cluster;
-    private final Engines engines = new Engines();
+    private final Engines engines;
     private final Map<NodeId, Life> lives = new TreeMap<>();
     private int started;
     private int running;
@@ -44,10 +44,11 @@ final class Clients implements AutoCloseable {
     private record Life(Cluster.Node node, Env machine) {}
 
     Clients(long seed) {
-        this(seed, VersionRange.SUPPORTED);
+        this(seed, VersionRange.SUPPORTED, new Engines());
     }
 
-    Clients(long seed, VersionRange release) {
+    Clients(long seed, VersionRange release, Engines engines) {
+        this.engines = engines;
         world = new SimWorld(seed);
         world.varyShortcuts();
         cluster = Cluster.withoutCollector(world, SplitConfig.STANDARD, this::opened);

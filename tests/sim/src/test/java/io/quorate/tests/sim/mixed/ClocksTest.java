@@ -10,7 +10,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sim.SimMachine;
 import io.quorate.sim.SimWorld;
 import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.GarbageConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,7 +91,10 @@ class ClocksTest {
 
     @Test
     void anOutageDoesNotEndTheHistoryThatWasKept() {
-        open(VersionRange.SUPPORTED);
+        open(
+                VersionRange.SUPPORTED,
+                new Engines(
+                        new GarbageConfig(GarbageConfig.STANDARD.keptMillis(), 1_000_000_000L)));
         Instant before = now();
         clients.alone(sql -> sql.run("DROP TABLE t"));
         stopFor(Duration.ofHours(8));
@@ -98,7 +103,11 @@ class ClocksTest {
     }
 
     private void open(VersionRange release) {
-        clients = new Clients(1, release);
+        open(release, new Engines());
+    }
+
+    private void open(VersionRange release, Engines engines) {
+        clients = new Clients(1, release, engines);
         world = clients.world;
         query("CREATE TABLE t AS SELECT 1 AS n");
         world.runFor(Duration.ofSeconds(3));
