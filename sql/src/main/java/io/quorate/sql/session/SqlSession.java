@@ -102,7 +102,9 @@ public final class SqlSession implements Session {
                                 "log_min_duration_statement",
                                 monitor.slowSetting(),
                                 "max_connections",
-                                Integer.toString(services.limits().connectionsMax())),
+                                Integer.toString(services.limits().connectionsMax()),
+                                "superuser_reserved_connections",
+                                Integer.toString(services.limits().superuserConnections())),
                         notices::add,
                         memory.state());
         transactions = newTransactions(services, login, settings, memory);
