@@ -91,7 +91,14 @@ public final class StringTypes {
 
     private static int compare(String left, int leftLength, String right, int rightLength) {
         int length = Math.min(leftLength, rightLength);
-        for (int i = 0; i < length; i++) {
+        // regionMatches is vectorized: it skips a long common prefix much faster than the loop
+        // below.
+        int block = 256;
+        int start = 0;
+        while (length - start > block && left.regionMatches(start, right, start, block)) {
+            start += block;
+        }
+        for (int i = start; i < length; i++) {
             char a = left.charAt(i);
             char b = right.charAt(i);
             if (a != b) {
