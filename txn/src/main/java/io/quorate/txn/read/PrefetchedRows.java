@@ -1,5 +1,6 @@
 package io.quorate.txn.read;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
@@ -32,7 +33,8 @@ public final class PrefetchedRows {
 
     /// @param rows all that the range has, in key order
     public void put(KeyRange range, List<KeyValue> rows) {
-        if (ranges.putIfAbsent(range, List.copyOf(rows)) == null) {
+        if (!ranges.containsKey(range)) {
+            ranges.put(range, rows.stream().map(PrefetchedRows::copyOf).toList());
             bytes += bytesOf(range, rows);
         }
         while (bytes > BYTES_MAX) {
@@ -45,6 +47,12 @@ public final class PrefetchedRows {
     /// Null unless exactly this range was fetched.
     public @Nullable List<KeyValue> get(KeyRange range) {
         return ranges.get(range);
+    }
+
+    /// A row is a view of a whole reply, which also has the rows of ranges that are neither kept nor counted.
+    private static KeyValue copyOf(KeyValue row) {
+        return new KeyValue(
+                ByteSlice.wrap(row.key().toByteArray()), ByteSlice.wrap(row.value().toByteArray()));
     }
 
     private static long bytesOf(KeyRange range, List<KeyValue> rows) {
