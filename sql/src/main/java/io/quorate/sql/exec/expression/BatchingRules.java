@@ -21,6 +21,15 @@ final class BatchingRules {
                 || node instanceof PlanNode.Recursive;
     }
 
+    /// A plan with such an expression computes nothing ahead: what it sets for one row may change the next.
+    static boolean changesSettings(Expr expr) {
+        return Exprs.any(
+                expr,
+                each ->
+                        each instanceof Expr.Call call
+                                && call.callee().name().equals("set_config"));
+    }
+
     /// @param isInputPure whether nothing below the node has side effects
     static boolean looksAhead(PlanNode node, boolean isInputPure) {
         if (node instanceof PlanNode.Project project) {

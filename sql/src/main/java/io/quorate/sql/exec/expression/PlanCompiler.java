@@ -34,12 +34,15 @@ public final class PlanCompiler {
     /// How many nodes and expressions with side effects were met so far.
     private int effects;
 
+    private boolean changesSettings;
+
     private PlanCompiler() {}
 
     public static Evaluators compile(List<PlanNode> roots) {
         PlanCompiler compiler = new PlanCompiler();
         roots.forEach(compiler::node);
-        return new Evaluators(compiler.compiled, compiler.batching);
+        return new Evaluators(
+                compiler.compiled, compiler.changesSettings ? new Batching() : compiler.batching);
     }
 
     public static Evaluators compile(ConversionPlan conversion) {
@@ -199,6 +202,7 @@ public final class PlanCompiler {
         if (compiled.containsKey(scalar)) {
             return this;
         }
+        changesSettings |= BatchingRules.changesSettings(scalar.expr());
         compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));
         for (Subplan subplan : scalar.subplans()) {
             node(subplan.plan());

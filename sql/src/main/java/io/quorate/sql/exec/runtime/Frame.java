@@ -77,7 +77,10 @@ public final class Frame {
     ///
     /// @param newArguments without side effects
     public @Nullable Invocations seriesFrom(@Nullable Object[] row, Evaluator[] newArguments) {
-        return lookahead == null ? null : lookahead.invocationsOf(newArguments, row);
+        // A cursor's later rows depend on the settings at their FETCH.
+        return lookahead == null || run().view() != null
+                ? null
+                : lookahead.invocationsOf(newArguments, row);
     }
 
     void setLookahead(Lookahead newLookahead) {
