@@ -49,7 +49,7 @@ public final class RoleDirectory {
     private RoleDirectory() {}
 
     public static @Nullable RoleDescriptor find(Schema schema, long oid) {
-        RoleDescriptor stored = schema.objects().roles().get(oid);
+        RoleDescriptor stored = schema.role(oid);
         return stored != null ? stored : builtIn(role -> role.oid() == oid);
     }
 

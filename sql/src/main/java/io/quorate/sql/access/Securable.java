@@ -6,10 +6,17 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// An object that has an owner and privileges.
 ///
@@ -50,6 +57,39 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         schema.views().forEach(each -> all.add(of(each)));
         all.removeIf(Securable::isTemporary);
         return all;
+    }
+
+    /// Those of [#all] whose descriptors are not those of an earlier schema, or whose rights were removed since.
+    public static List<Securable> changed(Schema earlier, Schema schema) {
+        SchemaObjects before = earlier.objects();
+        SchemaObjects after = schema.objects();
+        Set<Long> bare = new TreeSet<>();
+        for (Change<Long, ?> change : after.rights().changesSince(before.rights())) {
+            if (change.after() == null) {
+                TableDescriptor table = schema.tableWithPart(change.key());
+                bare.add(table == null ? change.key() : table.oid());
+            }
+        }
+        List<Securable> all = new ArrayList<>();
+        changed(earlier.catalog().databasesByOid(), schema.catalog().databasesByOid(), bare)
+                .forEach(each -> all.add(of(each)));
+        changed(before.namespaces(), after.namespaces(), bare).forEach(each -> all.add(of(each)));
+        changed(before.types(), after.types(), bare).forEach(each -> all.add(of(each)));
+        for (TableDescriptor table : changed(before.tables(), after.tables(), bare)) {
+            all.add(of(table));
+            schema.partsOf(table).forEach(each -> all.add(of(each)));
+        }
+        changed(before.sequences(), after.sequences(), bare).forEach(each -> all.add(of(each)));
+        changed(before.views(), after.views(), bare).forEach(each -> all.add(of(each)));
+        all.removeIf(Securable::isTemporary);
+        return all;
+    }
+
+    private static <V> List<V> changed(
+            PersistentTreeMap<Long, V> before, PersistentTreeMap<Long, V> after, Set<Long> also) {
+        Set<Long> oids = new TreeSet<>(also);
+        after.changesSince(before).forEach(change -> oids.add(change.key()));
+        return oids.stream().map(after::get).filter(Objects::nonNull).toList();
     }
 
     /// A temporary object has no stored owner: it belongs to its session, whatever role that has.

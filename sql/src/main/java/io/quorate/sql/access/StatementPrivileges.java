@@ -409,8 +409,7 @@ public final class StatementPrivileges {
                 schema.referencesTo(table).forEach(reference -> open.add(reference.table()));
             }
             if (table != null && statement.restartIdentity()) {
-                schema.sequences().stream()
-                        .filter(sequence -> sequence.ownerTable() == table.oid())
+                schema.sequencesOf(table.oid())
                         .forEach(sequence -> principal.requireOwner(Securable.of(sequence)));
             }
         }

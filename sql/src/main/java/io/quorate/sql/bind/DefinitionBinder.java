@@ -75,8 +75,7 @@ public final class DefinitionBinder {
         Schema schema = context.schema();
         TableDescriptor keyless =
                 table.withPrimary(new IndexDescriptor(0, 1, "", true, true, List.of(), null));
-        Schema changed =
-                schema.catalog().schemaWith(schema.databaseOid(), schema.objects().with(keyless));
+        Schema changed = schema.with(keyless);
         try {
             new DefinitionBinder(
                             functions,

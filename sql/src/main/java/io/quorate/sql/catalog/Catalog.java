@@ -2,16 +2,16 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of all databases at one version. Immutable: a change makes a new catalog, which shares
-/// the objects of the databases that it leaves alone. Statements see one database of it, as a [Schema].
+/// all that it leaves alone. Statements see one database of it, as a [Schema].
 ///
 /// Oids are unique in the cluster, but for those of the built-in schemas.
 public final class Catalog {
@@ -20,32 +20,43 @@ public final class Catalog {
     public static final long SHARED = 0;
 
     private final long version;
-    private final Map<Long, DatabaseDescriptor> databases;
-    private final Map<Long, SchemaObjects> scopes;
+    private final PersistentTreeMap<Long, DatabaseDescriptor> databases;
+
+    /// A scope without objects may be missing.
+    private final PersistentTreeMap<Long, SchemaObjects> scopes;
+
+    /// Of all scopes.
+    private final PersistentTreeMap<Long, TableDescriptor> tables;
+
+    private final int blockedTables;
     private final Schema.SystemViews systemViews;
 
     /// Built on first use: of many databases, few are used at each version.
     private final Map<Long, Schema> schemas = new ConcurrentHashMap<>();
 
-    private volatile @Nullable Map<Long, TableDescriptor> tables;
-
-    /// @param scopes a scope without objects may be left out
-    public Catalog(
+    private Catalog(
             long version,
-            Map<Long, DatabaseDescriptor> databases,
-            Map<Long, SchemaObjects> scopes,
+            PersistentTreeMap<Long, DatabaseDescriptor> databases,
+            PersistentTreeMap<Long, SchemaObjects> scopes,
+            PersistentTreeMap<Long, TableDescriptor> tables,
+            int blockedTables,
             Schema.SystemViews systemViews) {
         this.version = version;
-        this.databases = new TreeMap<>(databases);
-        this.scopes = new TreeMap<>(scopes);
+        this.databases = databases;
+        this.scopes = scopes;
+        this.tables = tables;
+        this.blockedTables = blockedTables;
         this.systemViews = systemViews;
     }
 
     /// The catalog of a new cluster.
     public static Catalog initial(Schema.SystemViews systemViews) {
-        Map<Long, DatabaseDescriptor> databases = new TreeMap<>();
-        DatabaseDescriptor.INITIAL.forEach(database -> databases.put(database.oid(), database));
-        return new Catalog(0, databases, Map.of(), systemViews);
+        PersistentTreeMap<Long, DatabaseDescriptor> databases = PersistentTreeMap.empty();
+        for (DatabaseDescriptor database : DatabaseDescriptor.INITIAL) {
+            databases = databases.with(database.oid(), database);
+        }
+        return new Catalog(
+                0, databases, PersistentTreeMap.empty(), PersistentTreeMap.empty(), 0, systemViews);
     }
 
     /// Every committed change of any database raises it by one.
@@ -55,7 +66,16 @@ public final class Catalog {
 
     /// In order of oid.
     public Collection<DatabaseDescriptor> databases() {
-        return Collections.unmodifiableCollection(databases.values());
+        return databases.values();
+    }
+
+    public PersistentTreeMap<Long, DatabaseDescriptor> databasesByOid() {
+        return databases;
+    }
+
+    /// The objects of each scope that has or had any.
+    public PersistentTreeMap<Long, SchemaObjects> scopes() {
+        return scopes;
     }
 
     public @Nullable DatabaseDescriptor database(long oid) {
@@ -99,7 +119,7 @@ public final class Catalog {
 
     /// What a session sees that has objects of its own.
     public Schema schemaWith(long database, SchemaObjects temporary) {
-        return new Schema(this, database, objects(database).and(shared()).and(temporary));
+        return new Schema(this, database, temporary);
     }
 
     /// Of every database, in order of oid.
@@ -118,24 +138,22 @@ public final class Catalog {
 
     /// The table of that oid in any database.
     public @Nullable TableDescriptor table(long oid) {
-        return tablesByOid().get(oid);
+        return tables.get(oid);
     }
 
     /// Of all databases, in order of oid.
     public Collection<TableDescriptor> tables() {
-        return Collections.unmodifiableCollection(tablesByOid().values());
+        return tables.values();
     }
 
-    private Map<Long, TableDescriptor> tablesByOid() {
-        Map<Long, TableDescriptor> all = tables;
-        if (all == null) {
-            all = new TreeMap<>();
-            for (SchemaObjects objects : scopes.values()) {
-                all.putAll(objects.tables());
-            }
-            tables = all;
-        }
-        return all;
+    /// The tables of all databases whose descriptors are not those of another catalog.
+    public List<Change<Long, TableDescriptor>> tablesChangedSince(Catalog earlier) {
+        return tables.changesSince(earlier.tables);
+    }
+
+    /// Whether a table is in the middle of a change.
+    public boolean hasBlockedTables() {
+        return blockedTables > 0;
     }
 
     /// The oid of the database that has a table; `otherwise` if none has.
@@ -153,14 +171,25 @@ public final class Catalog {
     }
 
     public Catalog withVersion(long newVersion) {
-        return new Catalog(newVersion, databases, scopes, systemViews);
+        return new Catalog(newVersion, databases, scopes, tables, blockedTables, systemViews);
     }
 
     /// With other objects in one scope.
     public Catalog with(long scope, SchemaObjects objects) {
-        Map<Long, SchemaObjects> changed = new TreeMap<>(scopes);
-        changed.put(scope, objects);
-        return new Catalog(version, databases, changed, systemViews);
+        PersistentTreeMap<Long, TableDescriptor> all = tables;
+        int blocked = blockedTables;
+        for (Change<Long, TableDescriptor> change :
+                objects.tables().changesSince(objects(scope).tables())) {
+            TableDescriptor table = change.after();
+            all = table == null ? all.without(change.key()) : all.with(change.key(), table);
+            blocked += blocks(table) - blocks(change.before());
+        }
+        return new Catalog(
+                version, databases, scopes.with(scope, objects), all, blocked, systemViews);
+    }
+
+    private static int blocks(@Nullable TableDescriptor table) {
+        return table != null && table.writesBlocked() ? 1 : 0;
     }
 
     /// With another descriptor for a table that it has.
@@ -170,17 +199,24 @@ public final class Catalog {
     }
 
     public Catalog with(DatabaseDescriptor database) {
-        Map<Long, DatabaseDescriptor> changed = new TreeMap<>(databases);
-        changed.put(database.oid(), database);
-        return new Catalog(version, changed, scopes, systemViews);
+        return new Catalog(
+                version,
+                databases.with(database.oid(), database),
+                scopes,
+                tables,
+                blockedTables,
+                systemViews);
     }
 
     /// Without a database and the objects in it.
-    public Catalog without(DatabaseDescriptor database) {
-        Map<Long, DatabaseDescriptor> otherDatabases = new TreeMap<>(databases);
-        otherDatabases.remove(database.oid());
-        Map<Long, SchemaObjects> otherScopes = new TreeMap<>(scopes);
-        otherScopes.remove(database.oid());
-        return new Catalog(version, otherDatabases, otherScopes, systemViews);
+    public Catalog withoutDatabase(long oid) {
+        Catalog emptied = with(oid, SchemaObjects.NONE);
+        return new Catalog(
+                version,
+                databases.without(oid),
+                scopes.without(oid),
+                emptied.tables,
+                emptied.blockedTables,
+                systemViews);
     }
 }

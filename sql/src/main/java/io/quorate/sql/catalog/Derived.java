@@ -1,13 +1,26 @@
 package io.quorate.sql.catalog;
 
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A relation that is what a query says: a view, or a materialised one.
 ///
 /// @param relation a [ViewDescriptor] or a [TableDescriptor]
 public record Derived(Relation relation, StoredQuery query) {
+    /// Those of the relations that are views or materialised views, in order of oid.
+    public static List<Derived> of(Stream<Relation> relations) {
+        return relations
+                .map(Derived::of)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparingLong(Derived::oid))
+                .toList();
+    }
+
     /// Null for what is no query's answer.
-    static @Nullable Derived of(Relation relation) {
+    private static @Nullable Derived of(Relation relation) {
         return switch (relation) {
             case ViewDescriptor view -> new Derived(view, view.query());
             case TableDescriptor table -> {

@@ -6,6 +6,7 @@ import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.print.AstPrinter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,8 +33,13 @@ public record ListedTable(
 
     /// In order of oid, each table followed by its partitions.
     public static List<ListedTable> all(Schema schema) {
+        return of(schema, schema.tables());
+    }
+
+    /// As [#all], for some of the tables. Derived names and oids are the same if these include all with partitions.
+    public static List<ListedTable> of(Schema schema, Collection<TableDescriptor> tables) {
         Lister lister = new Lister(schema, new ArrayList<>(), new HashSet<>(), new HashSet<>());
-        schema.tables().forEach(lister::add);
+        tables.forEach(lister::add);
         return lister.listed();
     }
 

@@ -1,9 +1,10 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.sql.catalog.map.PersistentTreeMap;
 import io.quorate.sql.type.SqlType;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -78,7 +79,31 @@ public final class Renumbering {
 
     private record Walk(LongUnaryOperator ids, BiFunction<String, Boolean, String> sql) {
         Record record(Record record) {
+            if (record instanceof SchemaObjects objects) {
+                // Its index follows from the copies.
+                return SchemaObjects.NONE
+                        .withNamespaces(map(objects.namespaces()))
+                        .withTypes(map(objects.types()))
+                        .withTables(map(objects.tables()))
+                        .withSequences(map(objects.sequences()))
+                        .withViews(map(objects.views()))
+                        .withComments(map(objects.comments()))
+                        .withRoles(map(objects.roles()))
+                        .withRights(map(objects.rights()));
+            }
             return RecordCopy.of(record).map(this::value).build();
+        }
+
+        @SuppressWarnings("unchecked") // A copy is of its original's class.
+        <K extends Comparable<K>, V> PersistentTreeMap<K, V> map(PersistentTreeMap<K, V> map) {
+            PersistentTreeMap<K, V> copies = PersistentTreeMap.empty();
+            for (Map.Entry<K, V> entry : map.entrySet()) {
+                copies =
+                        copies.with(
+                                (K) Objects.requireNonNull(value("oid", entry.getKey())),
+                                (V) Objects.requireNonNull(value("", entry.getValue())));
+            }
+            return copies;
         }
 
         @Nullable Object value(String component, @Nullable Object value) {
@@ -90,11 +115,6 @@ public final class Renumbering {
                 case String text when component.equals(QUERY) -> sql.apply(text, true);
                 case Record record when isDescriptor(record) -> record(record);
                 case List<?> list -> list.stream().map(each -> value(component, each)).toList();
-                case Map<?, ?> map -> {
-                    Map<@Nullable Object, @Nullable Object> changed = new LinkedHashMap<>();
-                    map.forEach((key, each) -> changed.put(value("oid", key), value("", each)));
-                    yield changed;
-                }
                 default -> value;
             };
         }

@@ -2,18 +2,26 @@ package io.quorate.sql.catalog;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.SchemaIndex.Entry;
+import io.quorate.sql.catalog.SchemaIndex.Kind;
+import io.quorate.sql.catalog.SchemaReads.Scope;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One database of a [Catalog], with the roles of the cluster. Immutable.
+/// One database of a [Catalog], with the roles of the cluster. Immutable, and cheap to make.
+///
+/// [SchemaReads] can record what is read from it. Therefore a method reaches the objects only through [#byOid], [#having]
+/// and [#objects], or notes its lookup itself.
 public final class Schema {
     /// Schemas that hold views of the system, found before the search path as PostgreSQL does.
     public static final String PG_CATALOG = "pg_catalog";
@@ -24,25 +32,22 @@ public final class Schema {
     public static final String PUBLIC = "public";
     public static final long PUBLIC_OID = 2200;
 
+    private static final NamespaceDescriptor INITIAL_PUBLIC =
+            new NamespaceDescriptor(PUBLIC_OID, PUBLIC);
+
     private static final Set<String> OWN_NAMESPACES =
             Set.of(PG_CATALOG, "information_schema", "pg_toast", "quorate_internal");
 
     private final Catalog catalog;
     private final long databaseOid;
+    private final SchemaObjects temporary;
     private final SchemaObjects objects;
-    private final Map<QualifiedKey, TableDescriptor> tablesByName = new LinkedHashMap<>();
-    private final Map<QualifiedKey, TablePart> partsByName = new LinkedHashMap<>();
-    private final Map<QualifiedKey, SequenceDescriptor> sequencesByName = new LinkedHashMap<>();
-    private final Map<QualifiedKey, TableDescriptor> tablesByIndexName = new LinkedHashMap<>();
-    private final Map<QualifiedKey, ViewDescriptor> viewsByName = new LinkedHashMap<>();
-    private final Map<String, RoleDescriptor> rolesByName = new LinkedHashMap<>();
-    private final Map<String, NamespaceDescriptor> namespacesByName = new LinkedHashMap<>();
-    private final Map<QualifiedKey, TypeDescriptor> typesByName = new LinkedHashMap<>();
-    private final Map<Long, TypeDescriptor> typesByArrayOid = new LinkedHashMap<>();
-    private final Map<Long, List<Reference>> referencesTo = new LinkedHashMap<>();
-    private final Map<Long, Derived> derived = new TreeMap<>();
     private final @Nullable String temporaryNamespace;
     private final SystemViews systemViews;
+    private final SchemaReads.@Nullable Recorder recorder;
+
+    /// Stands for this schema where a reference to it would keep its descriptors alive.
+    private final Object identity = new Object();
 
     /// Where system views come from.
     public interface SystemViews {
@@ -50,8 +55,6 @@ public final class Schema {
 
         Collection<SystemView> all();
     }
-
-    private record QualifiedKey(String schema, String name) {}
 
     /// A foreign key and the table that has it.
     public record Reference(TableDescriptor table, ForeignKeyDescriptor key) {}
@@ -63,64 +66,115 @@ public final class Schema {
                         .withVersion(version)
                         .with(DatabaseDescriptor.FIRST_OID, objects),
                 DatabaseDescriptor.FIRST_OID,
-                objects);
+                SchemaObjects.NONE);
     }
 
-    Schema(Catalog catalog, long databaseOid, SchemaObjects objects) {
+    Schema(Catalog catalog, long databaseOid, SchemaObjects temporary) {
+        this(
+                catalog,
+                databaseOid,
+                temporary,
+                catalog.objects(databaseOid).and(catalog.shared()).and(temporary),
+                null);
+    }
+
+    private Schema(
+            Catalog catalog,
+            long databaseOid,
+            SchemaObjects temporary,
+            SchemaObjects objects,
+            SchemaReads.@Nullable Recorder recorder) {
         this.catalog = catalog;
         this.databaseOid = databaseOid;
+        this.temporary = temporary;
         this.objects = objects;
+        this.recorder = recorder;
         this.systemViews = catalog.systemViews();
-        DatabaseDescriptor database = catalog.database(databaseOid);
-        if (database != null && database.hasInitialPublic()) {
-            namespacesByName.put(PUBLIC, new NamespaceDescriptor(PUBLIC_OID, PUBLIC));
-        }
-        String temporary = null;
-        for (NamespaceDescriptor namespace : objects.namespaces().values()) {
-            namespacesByName.put(namespace.name(), namespace);
-            temporary = isTemporary(namespace.name()) ? namespace.name() : temporary;
-        }
-        temporaryNamespace = temporary;
-        objects.roles().values().forEach(role -> rolesByName.put(role.name(), role));
-        for (TypeDescriptor type : objects.types().values()) {
-            typesByName.put(new QualifiedKey(type.schema(), type.name()), type);
-            typesByArrayOid.put(type.arrayOid(), type);
-        }
-        for (TableDescriptor table : objects.tables().values()) {
-            add(table);
-        }
-        for (SequenceDescriptor sequence : objects.sequences().values()) {
-            sequencesByName.put(new QualifiedKey(sequence.schema(), sequence.name()), sequence);
-        }
-        for (ViewDescriptor view : objects.views().values()) {
-            viewsByName.put(new QualifiedKey(view.schema(), view.name()), view);
-            note(Derived.of(view));
+        this.temporaryNamespace =
+                temporary.namespaces().isEmpty()
+                        ? null
+                        : temporary.namespaces().values().iterator().next().name();
+    }
+
+    /// As if one of its tables had this descriptor.
+    public Schema with(TableDescriptor table) {
+        return new Schema(catalog(), databaseOid, temporary.with(table), objects.with(table), null);
+    }
+
+    // Recorded lookups.
+
+    Schema recordedBy(SchemaReads.Recorder newRecorder) {
+        return new Schema(catalog(), databaseOid, temporary, objects, newRecorder);
+    }
+
+    Object identity() {
+        return identity;
+    }
+
+    @Nullable Object answer(SchemaReads.Lookup lookup) {
+        return switch (lookup) {
+            case SchemaReads.ByOid(long oid) -> objects.descriptor(oid);
+            case SchemaReads.RightsOf(long oid) -> objects.rights().get(oid);
+            case SchemaReads.InIndex(Entry key) -> objects.having(key);
+            case Scope.HEADER -> Arrays.asList(catalog.database(databaseOid), temporaryNamespace);
+            case Scope.NAMESPACES ->
+                    List.of(catalog.objects(databaseOid).namespaces(), temporary.namespaces());
+            case Scope.DATABASE ->
+                    List.of(catalog.objects(databaseOid), catalog.shared(), temporary);
+            case Scope.CATALOG -> catalog;
+        };
+    }
+
+    private void note(SchemaReads.Lookup lookup) {
+        if (recorder != null) {
+            recorder.note(lookup, this);
         }
     }
 
-    private void note(@Nullable Derived relation) {
-        if (relation != null) {
-            derived.put(relation.oid(), relation);
+    private <V> @Nullable V byOid(Map<Long, V> descriptors, long oid) {
+        if (recorder != null) {
+            note(new SchemaReads.ByOid(oid));
         }
+        return descriptors.get(oid);
     }
 
-    private void add(TableDescriptor table) {
-        note(Derived.of(table));
-        tablesByName.put(new QualifiedKey(table.schema(), table.name()), table);
-        for (TablePart part : TablePart.of(table)) {
-            partsByName.put(new QualifiedKey(part.schema(), part.name()), part);
-        }
-        for (IndexDescriptor index : table.indexes()) {
-            if (!index.columnIds().isEmpty()) {
-                tablesByIndexName.put(new QualifiedKey(table.schema(), index.name()), table);
+    private List<Object> having(Entry key) {
+        note(new SchemaReads.InIndex(key));
+        return objects.having(key);
+    }
+
+    /// The descriptor that has a key.
+    private <V> @Nullable V having(Entry key, Class<V> type) {
+        for (Object descriptor : having(key).reversed()) {
+            if (type.isInstance(descriptor)) {
+                return type.cast(descriptor);
             }
         }
-        for (ForeignKeyDescriptor key : table.foreignKeys()) {
-            referencesTo
-                    .computeIfAbsent(key.referencedTable(), _ -> new ArrayList<>())
-                    .add(new Reference(table, key));
-        }
+        return null;
     }
+
+    private <V> @Nullable V findNamed(
+            Kind kind,
+            Class<V> type,
+            @Nullable String schema,
+            String name,
+            List<String> searchPath) {
+        for (String candidate : candidates(schema, searchPath)) {
+            V found = having(Entry.key(kind, candidate, name), type);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /// Recorded work that asks for them depends on all of them.
+    public SchemaObjects objects() {
+        note(Scope.DATABASE);
+        return objects;
+    }
+
+    // Objects.
 
     /// Whether a schema is one for temporary objects.
     public static boolean isTemporary(String namespace) {
@@ -145,11 +199,12 @@ public final class Schema {
 
     /// That of its catalog.
     public long version() {
-        return catalog.version();
+        return catalog().version();
     }
 
     /// All databases at this version, without any session's temporary objects.
     public Catalog catalog() {
+        note(Scope.CATALOG);
         return catalog;
     }
 
@@ -200,57 +255,54 @@ public final class Schema {
 
     public @Nullable SequenceDescriptor findSequence(
             @Nullable String schema, String name, List<String> searchPath) {
-        for (String candidate : candidates(schema, searchPath)) {
-            SequenceDescriptor found = sequencesByName.get(new QualifiedKey(candidate, name));
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
+        return findNamed(Kind.SEQUENCE, SequenceDescriptor.class, schema, name, searchPath);
     }
 
     /// The table that has an index of that name.
     public @Nullable TableDescriptor findTableOfIndex(
             @Nullable String schema, String indexName, List<String> searchPath) {
-        for (String candidate : candidates(schema, searchPath)) {
-            TableDescriptor found = tablesByIndexName.get(new QualifiedKey(candidate, indexName));
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
+        return findNamed(Kind.INDEX, TableDescriptor.class, schema, indexName, searchPath);
     }
 
     /// Whether there is a schema of that name for relations to be in.
     public boolean hasNamespace(String name) {
-        return OWN_NAMESPACES.contains(name) || namespacesByName.containsKey(name);
+        return OWN_NAMESPACES.contains(name) || namespace(name) != null;
     }
 
     /// The schema of that name, unless it is one of the system; null if there is none.
     public @Nullable NamespaceDescriptor namespace(String name) {
-        return namespacesByName.get(name);
+        NamespaceDescriptor stored =
+                having(Entry.key(Kind.NAMESPACE, "", name), NamespaceDescriptor.class);
+        return stored == null && name.equals(PUBLIC) && hasInitialPublic()
+                ? INITIAL_PUBLIC
+                : stored;
     }
 
     /// `public` and those that users made, in order of oid.
     public Collection<NamespaceDescriptor> namespaces() {
-        return namespacesByName.values();
+        note(Scope.NAMESPACES);
+        Map<String, NamespaceDescriptor> byName = new LinkedHashMap<>();
+        if (hasInitialPublic()) {
+            byName.put(PUBLIC, INITIAL_PUBLIC);
+        }
+        objects.namespaces().values().forEach(each -> byName.put(each.name(), each));
+        return byName.values();
+    }
+
+    private boolean hasInitialPublic() {
+        DatabaseDescriptor database = catalog.database(databaseOid);
+        return database != null && database.hasInitialPublic();
     }
 
     /// The user's type of that name.
     public @Nullable TypeDescriptor findType(
             @Nullable String schema, String name, List<String> searchPath) {
-        for (String candidate : candidates(schema, searchPath)) {
-            TypeDescriptor found = typesByName.get(new QualifiedKey(candidate, name));
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
+        return findNamed(Kind.TYPE, TypeDescriptor.class, schema, name, searchPath);
     }
 
     /// The user's type of that oid.
     public @Nullable TypeDescriptor type(long oid) {
-        return objects.types().get(oid);
+        return byOid(objects.types(), oid);
     }
 
     /// As [#type], or the row type of a table.
@@ -271,7 +323,11 @@ public final class Schema {
     /// The user's type or row type whose arrays have that oid.
     public @Nullable TypeDescriptor typeOfElements(long arrayOid) {
         TableDescriptor table = table(arrayOid - TableDescriptor.ARRAY_OID_OFFSET);
-        return table == null ? typesByArrayOid.get(arrayOid) : table.rowType();
+        if (table != null) {
+            return table.rowType();
+        }
+        TypeDescriptor type = typeWithPart(arrayOid);
+        return type != null && type.arrayOid() == arrayOid ? type : null;
     }
 
     /// The domain of that oid; null for 0 and every other type.
@@ -281,7 +337,7 @@ public final class Schema {
 
     /// Those that users made, in order of oid.
     public Collection<TypeDescriptor> types() {
-        return objects.types().values();
+        return objects().types().values();
     }
 
     /// What values of the type of that oid are, built in or a user's.
@@ -298,70 +354,152 @@ public final class Schema {
     }
 
     public @Nullable TableDescriptor table(long oid) {
-        return objects.tables().get(oid);
+        return byOid(objects.tables(), oid);
     }
 
     /// A user's table, view or partition.
     public @Nullable Relation relation(long oid) {
-        Relation found = objects.views().containsKey(oid) ? objects.views().get(oid) : table(oid);
-        return found != null
+        Relation found = byOid(objects.views(), oid);
+        found = found != null ? found : table(oid);
+        TableDescriptor owner = found != null ? null : tableWithPart(oid);
+        return owner == null
                 ? found
-                : parts().stream().filter(part -> part.oid() == oid).findFirst().orElse(null);
+                : partsOf(owner).stream()
+                        .filter(part -> part.oid() == oid)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /// The table that has a partition, index or constraint of that oid.
+    public @Nullable TableDescriptor tableWithPart(long oid) {
+        return having(Entry.key(Kind.PART, oid), TableDescriptor.class);
+    }
+
+    /// The user's type whose array type, relation or constraint has that oid.
+    public @Nullable TypeDescriptor typeWithPart(long oid) {
+        return having(Entry.key(Kind.PART, oid), TypeDescriptor.class);
     }
 
     public @Nullable SequenceDescriptor sequence(long oid) {
-        return objects.sequences().get(oid);
+        return byOid(objects.sequences(), oid);
     }
 
     /// In order of oid.
     public Collection<TableDescriptor> tables() {
-        return objects.tables().values();
+        return objects().tables().values();
     }
 
     /// The partitions of all tables.
     public Collection<TablePart> parts() {
-        return partsByName.values();
+        return objects().index().partitions().values().stream().flatMap(List::stream).toList();
+    }
+
+    /// The partitions of a table, as [TablePart#of] gives them for its descriptor in this schema.
+    public List<TablePart> partsOf(TableDescriptor table) {
+        note(new SchemaReads.ByOid(table.oid()));
+        return objects.index().partitions().getOrDefault(table.oid(), List.of());
+    }
+
+    /// The tables that have partitions, in order of oid.
+    public List<TableDescriptor> tablesWithParts() {
+        return objects().index().partitions().values().stream()
+                .map(parts -> parts.getFirst().table())
+                .toList();
     }
 
     public Collection<SequenceDescriptor> sequences() {
-        return objects.sequences().values();
+        return objects().sequences().values();
     }
 
     public Collection<ViewDescriptor> views() {
-        return objects.views().values();
+        return objects().views().values();
     }
 
     /// Views and materialised views, in order of oid.
     public Collection<Derived> derived() {
-        return derived.values();
+        return Derived.of(Stream.<Relation>concat(tables().stream(), views().stream()));
     }
 
     /// The stored role of that name; a built-in one may have no record.
     public @Nullable RoleDescriptor role(String name) {
-        return rolesByName.get(name);
+        return having(Entry.key(Kind.ROLE, "", name), RoleDescriptor.class);
+    }
+
+    /// The stored role of that oid.
+    public @Nullable RoleDescriptor role(long oid) {
+        return byOid(objects.roles(), oid);
     }
 
     /// The stored ones, in order of oid.
     public Collection<RoleDescriptor> roles() {
-        return objects.roles().values();
+        return objects().roles().values();
     }
 
     /// Null where an object has the owner and the privileges that are implied.
     public @Nullable RightsDescriptor rights(long object) {
+        if (recorder != null) {
+            note(new SchemaReads.RightsOf(object));
+        }
         return objects.rights().get(object);
     }
 
     public Map<CommentTarget, String> comments() {
-        return objects.comments();
-    }
-
-    public SchemaObjects objects() {
-        return objects;
+        return objects().comments();
     }
 
     /// The foreign keys that refer to a table, in order of the tables that have them.
     public List<Reference> referencesTo(TableDescriptor table) {
-        return referencesTo.getOrDefault(table.oid(), List.of());
+        List<Reference> references = new ArrayList<>();
+        for (Object user : having(Entry.key(Kind.MENTION, table.oid()))) {
+            if (user instanceof TableDescriptor other) {
+                for (ForeignKeyDescriptor key : other.foreignKeys()) {
+                    if (key.referencedTable() == table.oid()) {
+                        references.add(new Reference(other, key));
+                    }
+                }
+            }
+        }
+        return references;
+    }
+
+    /// The sequences that the columns of a table own, in order of oid.
+    public List<SequenceDescriptor> sequencesOf(long table) {
+        List<SequenceDescriptor> owned = new ArrayList<>();
+        for (Object user : having(Entry.key(Kind.MENTION, table))) {
+            if (user instanceof SequenceDescriptor sequence) {
+                owned.add(sequence);
+            }
+        }
+        return owned;
+    }
+
+    /// The descriptors of a class that may depend on an object, on its array type or on one of its partitions, in order of
+    /// oid. No other descriptor does.
+    public <V> List<V> mentioning(long oid, Class<V> type) {
+        SchemaObjects all = objects();
+        Set<Long> users = new TreeSet<>();
+        if (Mentions.isIndexed(oid)
+                && database().extensions().stream().noneMatch(each -> each.oid() == oid)) {
+            List<Long> mentioned = new ArrayList<>(List.of(Mentions.ANY, oid));
+            TypeDescriptor made = typeOrRowType(oid);
+            if (made != null) {
+                mentioned.add(made.arrayOid());
+            }
+            all.index()
+                    .partitions()
+                    .getOrDefault(oid, List.of())
+                    .forEach(part -> mentioned.add(part.oid()));
+            mentioned.forEach(
+                    each -> users.addAll(all.index().owners(Entry.key(Kind.MENTION, each))));
+        } else {
+            Stream.of(all.tables(), all.views(), all.types())
+                    .forEach(each -> users.addAll(each.keySet()));
+        }
+        return users.stream()
+                .map(all::descriptor)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     public Collection<SystemView> systemViews() {
@@ -370,25 +508,32 @@ public final class Schema {
 
     /// Whether tables, indexes, sequences or views have that name, which they share one space of.
     public boolean isTaken(String schema, String name) {
-        QualifiedKey key = new QualifiedKey(schema, name);
-        return tablesByName.containsKey(key)
-                || partsByName.containsKey(key)
-                || sequencesByName.containsKey(key)
-                || viewsByName.containsKey(key)
-                || tablesByIndexName.containsKey(key);
+        return Stream.of(Kind.RELATION, Kind.SEQUENCE, Kind.INDEX)
+                .anyMatch(kind -> !having(Entry.key(kind, schema, name)).isEmpty());
+    }
+
+    /// Whether a table in that schema has a constraint of that name.
+    public boolean hasConstraint(String schema, String name) {
+        return !having(Entry.key(Kind.CONSTRAINT, schema, name)).isEmpty();
     }
 
     private @Nullable Relation findIn(String schema, String name) {
-        QualifiedKey key = new QualifiedKey(schema, name);
-        TableDescriptor table = tablesByName.get(key);
-        if (table != null) {
-            return table;
+        Relation found = null;
+        for (Object owner : having(Entry.key(Kind.RELATION, schema, name))) {
+            Relation relation = (Relation) owner;
+            if (relation instanceof TableDescriptor table) {
+                if (table.name().equals(name) && table.schema().equals(schema)) {
+                    return table;
+                }
+                for (TablePart part : partsOf(table)) {
+                    if (part.name().equals(name) && part.schema().equals(schema)) {
+                        found = part;
+                    }
+                }
+            } else if (found == null) {
+                found = relation;
+            }
         }
-        TablePart part = partsByName.get(key);
-        if (part != null) {
-            return part;
-        }
-        ViewDescriptor view = viewsByName.get(key);
-        return view != null ? view : systemViews.find(schema, name);
+        return found != null ? found : systemViews.find(schema, name);
     }
 }

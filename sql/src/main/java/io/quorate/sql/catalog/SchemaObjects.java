@@ -1,38 +1,50 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// What users have made, by oid. Immutable.
+/// What users have made, by oid. Immutable: a change costs as much as its descriptor is large, and shares the rest.
 ///
 /// @param namespaces without `public`, which is always there
 /// @param roles the stored ones
 /// @param rights by the oid of the object that they are about
+/// @param index follows from the descriptors
 public record SchemaObjects(
-        Map<Long, NamespaceDescriptor> namespaces,
-        Map<Long, TypeDescriptor> types,
-        Map<Long, TableDescriptor> tables,
-        Map<Long, SequenceDescriptor> sequences,
-        Map<Long, ViewDescriptor> views,
-        Map<CommentTarget, String> comments,
-        Map<Long, RoleDescriptor> roles,
-        Map<Long, RightsDescriptor> rights) {
+        PersistentTreeMap<Long, NamespaceDescriptor> namespaces,
+        PersistentTreeMap<Long, TypeDescriptor> types,
+        PersistentTreeMap<Long, TableDescriptor> tables,
+        PersistentTreeMap<Long, SequenceDescriptor> sequences,
+        PersistentTreeMap<Long, ViewDescriptor> views,
+        PersistentTreeMap<CommentTarget, String> comments,
+        PersistentTreeMap<Long, RoleDescriptor> roles,
+        PersistentTreeMap<Long, RightsDescriptor> rights,
+        SchemaIndex index) {
     public static final SchemaObjects NONE =
             new SchemaObjects(
-                    Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    SchemaIndex.EMPTY);
 
-    public SchemaObjects {
-        namespaces = new TreeMap<>(namespaces);
-        types = new TreeMap<>(types);
-        tables = new TreeMap<>(tables);
-        sequences = new TreeMap<>(sequences);
-        views = new TreeMap<>(views);
-        comments = new TreeMap<>(comments);
-        roles = new TreeMap<>(roles);
-        rights = new TreeMap<>(rights);
-    }
+    /// The catalogs that list the objects of a database which can have a comment.
+    private static final List<Long> COMMENTED =
+            List.of(
+                    CommentTarget.TYPE,
+                    CommentTarget.RELATION,
+                    CommentTarget.CONSTRAINT,
+                    CommentTarget.NAMESPACE);
 
     public static SchemaObjects of(
             Collection<TableDescriptor> tables, Collection<SequenceDescriptor> sequences) {
@@ -47,141 +59,256 @@ public record SchemaObjects(
     }
 
     public SchemaObjects with(NamespaceDescriptor namespace) {
-        return withNamespaces(with(namespaces, namespace.oid(), namespace));
-    }
-
-    public SchemaObjects with(TypeDescriptor type) {
-        return withTypes(with(types, type.oid(), type));
-    }
-
-    public SchemaObjects with(TableDescriptor table) {
-        return withTables(with(tables, table.oid(), table));
-    }
-
-    public SchemaObjects with(SequenceDescriptor sequence) {
-        return withSequences(with(sequences, sequence.oid(), sequence));
-    }
-
-    public SchemaObjects with(ViewDescriptor view) {
-        return withViews(with(views, view.oid(), view));
-    }
-
-    public SchemaObjects withComment(CommentTarget target, String text) {
-        return withComments(with(comments, target, text));
-    }
-
-    public SchemaObjects with(RoleDescriptor role) {
-        return withRoles(with(roles, role.oid(), role));
-    }
-
-    public SchemaObjects without(RoleDescriptor role) {
-        return withRoles(without(roles, role.oid()));
-    }
-
-    public SchemaObjects with(RightsDescriptor changed) {
-        return withRights(with(rights, changed.object(), changed));
-    }
-
-    public SchemaObjects withoutRights(long object) {
-        return withRights(without(rights, object));
+        return withNamespaces(namespaces.with(namespace.oid(), namespace));
     }
 
     public SchemaObjects without(NamespaceDescriptor namespace) {
-        return withNamespaces(without(namespaces, namespace.oid()));
+        return withNamespaces(namespaces.without(namespace.oid()));
+    }
+
+    public SchemaObjects with(TypeDescriptor type) {
+        return withTypes(types.with(type.oid(), type));
     }
 
     public SchemaObjects without(TypeDescriptor type) {
-        return withTypes(without(types, type.oid()));
+        return withTypes(types.without(type.oid()));
+    }
+
+    public SchemaObjects with(TableDescriptor table) {
+        return withTables(tables.with(table.oid(), table));
     }
 
     public SchemaObjects without(TableDescriptor table) {
-        return withTables(without(tables, table.oid()));
+        return withTables(tables.without(table.oid()));
+    }
+
+    public SchemaObjects with(SequenceDescriptor sequence) {
+        return withSequences(sequences.with(sequence.oid(), sequence));
     }
 
     public SchemaObjects without(SequenceDescriptor sequence) {
-        return withSequences(without(sequences, sequence.oid()));
+        return withSequences(sequences.without(sequence.oid()));
+    }
+
+    public SchemaObjects with(ViewDescriptor view) {
+        return withViews(views.with(view.oid(), view));
     }
 
     public SchemaObjects without(ViewDescriptor view) {
-        return withViews(without(views, view.oid()));
+        return withViews(views.without(view.oid()));
+    }
+
+    public SchemaObjects with(RoleDescriptor role) {
+        return withRoles(roles.with(role.oid(), role));
+    }
+
+    public SchemaObjects without(RoleDescriptor role) {
+        return withRoles(roles.without(role.oid()));
+    }
+
+    public SchemaObjects withComment(CommentTarget target, String text) {
+        return withComments(comments.with(target, text));
     }
 
     public SchemaObjects withoutComment(CommentTarget target) {
-        return withComments(without(comments, target));
+        return withComments(comments.without(target));
     }
 
-    private SchemaObjects withNamespaces(Map<Long, NamespaceDescriptor> changed) {
-        return new SchemaObjects(changed, types, tables, sequences, views, comments, roles, rights);
+    public SchemaObjects with(RightsDescriptor changed) {
+        return withRights(rights.with(changed.object(), changed));
     }
 
-    private SchemaObjects withTypes(Map<Long, TypeDescriptor> changed) {
+    public SchemaObjects withoutRights(long object) {
+        return withRights(rights.without(object));
+    }
+
+    public SchemaObjects withNamespaces(PersistentTreeMap<Long, NamespaceDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, changed, tables, sequences, views, comments, roles, rights);
+                changed,
+                types,
+                tables,
+                sequences,
+                views,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(namespaces)));
     }
 
-    private SchemaObjects withTables(Map<Long, TableDescriptor> changed) {
+    public SchemaObjects withTypes(PersistentTreeMap<Long, TypeDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, types, changed, sequences, views, comments, roles, rights);
+                namespaces,
+                changed,
+                tables,
+                sequences,
+                views,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(types)));
     }
 
-    private SchemaObjects withSequences(Map<Long, SequenceDescriptor> changed) {
+    public SchemaObjects withTables(PersistentTreeMap<Long, TableDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, changed, views, comments, roles, rights);
+                namespaces,
+                types,
+                changed,
+                sequences,
+                views,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(tables)));
     }
 
-    private SchemaObjects withViews(Map<Long, ViewDescriptor> changed) {
+    public SchemaObjects withSequences(PersistentTreeMap<Long, SequenceDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, sequences, changed, comments, roles, rights);
+                namespaces,
+                types,
+                tables,
+                changed,
+                views,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(sequences)));
     }
 
-    private SchemaObjects withComments(Map<CommentTarget, String> changed) {
+    public SchemaObjects withViews(PersistentTreeMap<Long, ViewDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, sequences, views, changed, roles, rights);
+                namespaces,
+                types,
+                tables,
+                sequences,
+                changed,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(views)));
     }
 
-    private SchemaObjects withRoles(Map<Long, RoleDescriptor> changed) {
+    public SchemaObjects withComments(PersistentTreeMap<CommentTarget, String> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, sequences, views, comments, changed, rights);
+                namespaces, types, tables, sequences, views, changed, roles, rights, index);
     }
 
-    private SchemaObjects withRights(Map<Long, RightsDescriptor> changed) {
+    public SchemaObjects withRoles(PersistentTreeMap<Long, RoleDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, sequences, views, comments, roles, changed);
+                namespaces,
+                types,
+                tables,
+                sequences,
+                views,
+                comments,
+                changed,
+                rights,
+                indexAfter(changed.changesSince(roles)));
     }
 
-    /// The rights upon what is not there any more, by its oid.
-    public List<Long> orphanedRights() {
-        return rights.keySet().stream().filter(object -> !hasObject(object)).toList();
+    public SchemaObjects withRights(PersistentTreeMap<Long, RightsDescriptor> changed) {
+        return new SchemaObjects(
+                namespaces, types, tables, sequences, views, comments, roles, changed, index);
+    }
+
+    private <V> SchemaIndex indexAfter(List<Change<Long, V>> changes) {
+        SchemaIndex updated = index;
+        for (Change<Long, V> change : changes) {
+            updated = updated.replace(change.key(), change.before(), change.after());
+        }
+        return updated;
+    }
+
+    /// With those of another set, which have oids of their own.
+    public SchemaObjects and(SchemaObjects others) {
+        return new SchemaObjects(
+                namespaces.and(others.namespaces),
+                types.and(others.types),
+                tables.and(others.tables),
+                sequences.and(others.sequences),
+                views.and(others.views),
+                comments.and(others.comments),
+                roles.and(others.roles),
+                rights.and(others.rights),
+                index.and(others.index));
+    }
+
+    /// The table, view, sequence, type, namespace or role of that oid.
+    @Nullable Object descriptor(long oid) {
+        Long key = oid;
+        Object found = tables.get(key);
+        found = found != null ? found : views.get(key);
+        found = found != null ? found : sequences.get(key);
+        found = found != null ? found : types.get(key);
+        found = found != null ? found : namespaces.get(key);
+        return found != null ? found : roles.get(key);
+    }
+
+    /// The descriptors that have a key of the index, in order of oid.
+    List<Object> having(SchemaIndex.Entry key) {
+        List<Object> found = new ArrayList<>(1);
+        for (long owner : index.owners(key)) {
+            found.add(Check.present(descriptor(owner), "the index follows the descriptors"));
+        }
+        return found;
+    }
+
+    /// The oids whose rights have lost their object since an earlier state, or were added without one.
+    public List<Long> orphanedRights(SchemaObjects earlier) {
+        if (rights.isEmpty()) {
+            return List.of();
+        }
+        Set<Long> suspects = replacedOids(earlier);
+        rights.changesSince(earlier.rights).forEach(change -> suspects.add(change.key()));
+        return suspects.stream().filter(oid -> rights.containsKey(oid) && !hasObject(oid)).toList();
+    }
+
+    /// The same for comments.
+    public List<CommentTarget> orphanedComments(SchemaObjects earlier) {
+        if (comments.isEmpty()) {
+            return List.of();
+        }
+        Set<CommentTarget> suspects = new TreeSet<>();
+        replacedOids(earlier).forEach(oid -> suspects.addAll(commentsOn(oid)));
+        comments.changesSince(earlier.comments).forEach(change -> suspects.add(change.key()));
+        return suspects.stream()
+                .filter(target -> comments.containsKey(target) && !has(target))
+                .toList();
+    }
+
+    /// The targets of the comments on an object and on its columns.
+    private List<CommentTarget> commentsOn(long oid) {
+        List<CommentTarget> targets = new ArrayList<>();
+        for (long catalog : COMMENTED) {
+            targets.addAll(
+                    comments.keysFrom(
+                            new CommentTarget(catalog, oid, Integer.MIN_VALUE),
+                            target -> target.classOid() == catalog && target.objectOid() == oid));
+        }
+        return targets;
+    }
+
+    /// Of the earlier descriptors that are replaced or gone, and of their parts.
+    private Set<Long> replacedOids(SchemaObjects earlier) {
+        List<Change<Long, ?>> changes = new ArrayList<>();
+        changes.addAll(namespaces.changesSince(earlier.namespaces));
+        changes.addAll(types.changesSince(earlier.types));
+        changes.addAll(tables.changesSince(earlier.tables));
+        changes.addAll(sequences.changesSince(earlier.sequences));
+        changes.addAll(views.changesSince(earlier.views));
+        Set<Long> oids = new TreeSet<>();
+        for (Change<Long, ?> change : changes) {
+            if (change.before() != null) {
+                oids.add(change.key());
+                oids.addAll(SchemaIndex.partsOf(change.before()));
+            }
+        }
+        return oids;
     }
 
     private boolean hasObject(long oid) {
         return types.containsKey(oid)
                 || has(new CommentTarget(CommentTarget.NAMESPACE, oid, 0))
                 || has(new CommentTarget(CommentTarget.RELATION, oid, 0));
-    }
-
-    /// The comments on what is not there any more.
-    public List<CommentTarget> orphanedComments() {
-        return comments.keySet().stream().filter(target -> !has(target)).toList();
-    }
-
-    /// With those of another set, which have oids of their own.
-    public SchemaObjects and(SchemaObjects others) {
-        return new SchemaObjects(
-                both(namespaces, others.namespaces),
-                both(types, others.types),
-                both(tables, others.tables),
-                both(sequences, others.sequences),
-                both(views, others.views),
-                both(comments, others.comments),
-                both(roles, others.roles),
-                both(rights, others.rights));
-    }
-
-    private static <K extends Comparable<K>, V> Map<K, V> both(Map<K, V> some, Map<K, V> others) {
-        Map<K, V> all = new TreeMap<>(some);
-        all.putAll(others);
-        return all;
     }
 
     /// Whether a comment's target is among them.
@@ -205,21 +332,21 @@ public record SchemaObjects(
         if (isRelation && (table != null || sequences.containsKey(oid) || views.containsKey(oid))) {
             return true;
         }
-        for (TableDescriptor each : tables.values()) {
-            boolean found =
-                    (isRelation && TablePart.of(each).stream().anyMatch(part -> part.oid() == oid))
-                            || each.indexes().stream().anyMatch(index -> index.oid() == oid)
-                            || (!isRelation && each.hasConstraint(oid));
-            if (found) {
-                return true;
+        for (Object owner : ownersOf(oid)) {
+            if (owner instanceof TableDescriptor each) {
+                boolean isConstraint = each.hasConstraint(oid);
+                if (each.index(oid) != null || (isRelation ? !isConstraint : isConstraint)) {
+                    return true;
+                }
+            } else if (!isRelation && owner instanceof TypeDescriptor.DomainType domain) {
+                return domain.checks().stream().anyMatch(check -> check.oid() == oid);
             }
         }
-        return !isRelation
-                && types.values().stream()
-                        .anyMatch(type ->
-                                type instanceof TypeDescriptor.DomainType domain
-                                        && domain.checks().stream()
-                                                .anyMatch(check -> check.oid() == oid));
+        return false;
+    }
+
+    private List<Object> ownersOf(long part) {
+        return having(SchemaIndex.Entry.key(SchemaIndex.Kind.PART, part));
     }
 
     private boolean hasColumn(long relation, int number) {
@@ -231,24 +358,12 @@ public record SchemaObjects(
         if (view != null) {
             return number <= view.columns().size();
         }
-        for (TypeDescriptor type : types.values()) {
-            if (type instanceof TypeDescriptor.CompositeType composite
+        for (Object owner : ownersOf(relation)) {
+            if (owner instanceof TypeDescriptor.CompositeType composite
                     && composite.relationOid() == relation) {
                 return composite.fields().stream().anyMatch(field -> field.number() == number);
             }
         }
         return has(new CommentTarget(CommentTarget.RELATION, relation, 0));
-    }
-
-    private static <K extends Comparable<K>, V> Map<K, V> with(Map<K, V> all, K key, V value) {
-        Map<K, V> more = new TreeMap<>(all);
-        more.put(key, value);
-        return more;
-    }
-
-    private static <K extends Comparable<K>, V> Map<K, V> without(Map<K, V> all, K key) {
-        Map<K, V> rest = new TreeMap<>(all);
-        rest.remove(key);
-        return rest;
     }
 }

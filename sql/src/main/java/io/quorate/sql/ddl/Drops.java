@@ -130,7 +130,7 @@ final class Drops {
 
     /// The columns, attributes and domains of a type.
     private void addColumns(TypeDescriptor type, Schema schema, String on) {
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : schema.mentioning(type.oid(), TableDescriptor.class)) {
             if (tables.containsKey(table.oid()) || table.query() != null) {
                 continue;
             }
@@ -146,7 +146,7 @@ final class Drops {
                         "column " + column.name() + " of table " + session.shown(table));
             }
         }
-        for (TypeDescriptor other : schema.types()) {
+        for (TypeDescriptor other : schema.mentioning(type.oid(), TypeDescriptor.class)) {
             if (other instanceof TypeDescriptor.CompositeType composite
                     && !types.containsKey(other.oid())) {
                 addFields(composite, type, on);
@@ -286,7 +286,7 @@ final class Drops {
         Stream.of(tables, views, types).forEach(named -> named.keySet().forEach(dependents::going));
         tables.values().forEach(table -> addDependents(table, schema));
         Set<Long> going = new HashSet<>(parts.keySet());
-        for (TablePart part : schema.parts()) {
+        for (TablePart part : parts.isEmpty() ? List.<TablePart>of() : schema.parts()) {
             if (going.contains(part.oid()) || going.contains(part.parent())) {
                 going.add(part.oid());
                 addUsers(part);
@@ -343,11 +343,7 @@ final class Drops {
         for (Derived view : ViewDependencies.readersOf(table.oid(), 0, schema)) {
             found.put(view.oid(), () -> dependents.add(view, on));
         }
-        for (TablePart part : schema.parts()) {
-            if (part.table().oid() == table.oid()) {
-                addUsers(part);
-            }
-        }
+        schema.partsOf(table).forEach(this::addUsers);
         found.values().forEach(Runnable::run);
         addUsers(table);
         addColumns(table.rowType(), schema, "type " + session.shown(table));
@@ -395,11 +391,7 @@ final class Drops {
     }
 
     private void drop(TableDescriptor table) {
-        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
-            if (sequence.ownerTable() == table.oid()) {
-                changes.remove(sequence);
-            }
-        }
+        changes.known().sequencesOf(table.oid()).forEach(changes::remove);
         TableDescriptor now = changes.known().table(table.oid());
         if (now != null) {
             changes.remove(now);

@@ -1,6 +1,7 @@
 package io.quorate.sql.exec;
 
 import io.quorate.sql.access.RequiredPrivileges;
+import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.dml.RowRecheck;
 import io.quorate.sql.exec.expression.PlanCompiler;
@@ -22,6 +23,7 @@ public final class CompiledPlan {
     private final Evaluators evaluators;
     private final PlanNode.@Nullable IndexScan pointScan;
     private final RequiredPrivileges privileges;
+    private final SchemaReads reads;
     private final Contention contention = new Contention();
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
@@ -31,6 +33,12 @@ public final class CompiledPlan {
 
     /// @param privileges for the session to check before each run
     public CompiledPlan(PhysicalPlan physical, RequiredPrivileges privileges) {
+        this(physical, privileges, SchemaReads.UNKNOWN);
+    }
+
+    /// @param reads what binding the statement looked up
+    public CompiledPlan(PhysicalPlan physical, RequiredPrivileges privileges, SchemaReads reads) {
+        this.reads = reads;
         this.privileges = privileges;
         this.physical = physical;
         this.pointScan = PointQuery.scanOf(physical);
@@ -43,6 +51,11 @@ public final class CompiledPlan {
 
     public RequiredPrivileges privileges() {
         return privileges;
+    }
+
+    /// The plan serves every schema in which these hold, under the search path that it was made for.
+    public SchemaReads reads() {
+        return reads;
     }
 
     /// Whether its runs may have an [only key][Execution#onlyKey].

@@ -191,8 +191,8 @@ record Answers(CatalogNames names, Definitions definitions) {
                             + table.name()
                             + "\" does not exist");
         }
-        for (SequenceDescriptor sequence : names.schema().sequences()) {
-            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : names.schema().sequencesOf(table.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
                 return Identifiers.quote(List.of(sequence.schema(), sequence.name()));
             }
         }

@@ -47,6 +47,7 @@ class RenumberingTest {
             Stream.of(generic.getActualTypeArguments()).forEach(each -> collect(each, names, seen));
         } else if (type instanceof Class<?> plain
                 && plain.getPackage() == Renumbering.class.getPackage()
+                && plain != SchemaIndex.class
                 && seen.add(plain)) {
             if (plain.isSealed()) {
                 Stream.of(plain.getPermittedSubclasses())

@@ -119,7 +119,7 @@ final class CachedPlansTest {
                     .isEqualTo("known by its text without literals");
             answer(session, "select count(*) from t");
             assertThat(source(session, "select count(*) from t")).isEqualTo("known by its text");
-            answer(session, "create table u (a int)");
+            answer(session, "alter table t add e int");
             assertThat(source(session, "select count(*) from t")).isEqualTo("made anew");
         }
     }

@@ -1,5 +1,6 @@
 package io.quorate.sql.script;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
@@ -14,6 +15,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,6 +38,17 @@ final class MemoryStore implements TransactionManager {
     // Another map after each commit: cursors read on in the one they began with.
     private volatile NavigableMap<ByteSlice, ByteSlice> committed = new TreeMap<>();
     private long clock = 1000;
+    private long copiedBytes;
+
+    /// What this thread has allocated, without the copies of the whole map that commits make here.
+    synchronized long allocatedOutsideBytes() {
+        return allocatedBytes() - copiedBytes;
+    }
+
+    private static long allocatedBytes() {
+        return ((ThreadMXBean) ManagementFactory.getThreadMXBean())
+                .getCurrentThreadAllocatedBytes();
+    }
 
     synchronized Timestamp tick() {
         clock += 2;
@@ -335,7 +348,9 @@ final class MemoryStore implements TransactionManager {
                         throw duplicate.get();
                     }
                 });
+                long before = allocatedBytes();
                 committed = merged(committed, writes);
+                copiedBytes += allocatedBytes() - before;
                 return tick();
             }
         }

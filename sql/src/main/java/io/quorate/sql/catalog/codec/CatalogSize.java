@@ -4,20 +4,18 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Catalog;
-import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.statistics.ColumnStatistics;
 import io.quorate.sql.catalog.statistics.TableStatistics;
 import io.quorate.sql.type.ValueSize;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What a catalog takes on the heap, at most. Every node holds all of it and must load it to start, so it has limits
@@ -45,23 +43,20 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
         long definitions =
                 definitionBytes
                         + growth(
-                                catalog == null ? Map.of() : databases(catalog),
-                                databases(next),
+                                catalog == null
+                                        ? PersistentTreeMap.empty()
+                                        : catalog.databasesByOid(),
+                                next.databasesByOid(),
                                 database -> encoded(DatabaseCodec.write(database)));
         long statistics = statisticsBytes;
-        Set<Long> scopes = new TreeSet<>(databases(next).keySet());
-        scopes.add(Catalog.SHARED);
-        if (catalog != null) {
-            scopes.addAll(databases(catalog).keySet());
-        }
-        for (long scope : scopes) {
-            SchemaObjects before = catalog == null ? SchemaObjects.NONE : catalog.objects(scope);
-            SchemaObjects after = next.objects(scope);
-            if (!isShared(before, after)) {
-                definitions += growth(before, after);
-                statistics +=
-                        growth(before.tables(), after.tables(), table -> of(table.statistics()));
-            }
+        for (Change<Long, SchemaObjects> scope :
+                next.scopes()
+                        .changesSince(
+                                catalog == null ? PersistentTreeMap.empty() : catalog.scopes())) {
+            SchemaObjects before = Objects.requireNonNullElse(scope.before(), SchemaObjects.NONE);
+            SchemaObjects after = next.objects(scope.key());
+            definitions += growth(before, after);
+            statistics += growth(before.tables(), after.tables(), table -> of(table.statistics()));
         }
         return new CatalogSize(next, definitions, statistics);
     }
@@ -87,11 +82,6 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
         return growth <= 0 || statisticsBytes + growth <= STATISTICS_BYTES_MAX;
     }
 
-    private static Map<Long, DatabaseDescriptor> databases(Catalog catalog) {
-        return catalog.databases().stream()
-                .collect(Collectors.toMap(DatabaseDescriptor::oid, each -> each));
-    }
-
     private static long growth(SchemaObjects before, SchemaObjects after) {
         return growth(before.namespaces(), after.namespaces(), _ -> OBJECT_BYTES)
                 + growth(before.sequences(), after.sequences(), _ -> OBJECT_BYTES)
@@ -106,23 +96,14 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
                         text -> 2 * ENTRY_BYTES + 2L * text.length());
     }
 
-    private static <K, V> long growth(Map<K, V> before, Map<K, V> after, ToLongFunction<V> size) {
-        return unshared(after, before, size) - unshared(before, after, size);
-    }
-
-    private static <K, V> long unshared(Map<K, V> some, Map<K, V> others, ToLongFunction<V> size) {
+    private static <K extends Comparable<K>, V> long growth(
+            PersistentTreeMap<K, V> before, PersistentTreeMap<K, V> after, ToLongFunction<V> size) {
         long bytes = 0;
-        for (Map.Entry<K, V> entry : some.entrySet()) {
-            if (!isShared(entry.getValue(), others.get(entry.getKey()))) {
-                bytes += size.applyAsLong(entry.getValue());
-            }
+        for (Change<K, V> change : after.changesSince(before)) {
+            bytes += change.after() == null ? 0 : size.applyAsLong(change.after());
+            bytes -= change.before() == null ? 0 : size.applyAsLong(change.before());
         }
         return bytes;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
-    private static boolean isShared(Object one, @Nullable Object other) {
-        return one == other;
     }
 
     /// Without the numbers that TRUNCATE and REINDEX change, so that these work in a full catalog.

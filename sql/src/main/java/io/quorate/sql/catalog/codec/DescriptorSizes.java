@@ -1,7 +1,8 @@
 package io.quorate.sql.catalog.codec;
 
 import io.quorate.sql.catalog.SchemaObjects;
-import java.util.Map;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import java.util.function.ToIntFunction;
 
 /// Estimates what descriptors take on the heap, from their encoded length.
@@ -25,12 +26,14 @@ public final class DescriptorSizes {
                 + added(before.comments(), after.comments(), String::length);
     }
 
-    private static <K, V> long added(Map<K, V> before, Map<K, V> after, ToIntFunction<V> length) {
+    private static <K extends Comparable<K>, V> long added(
+            PersistentTreeMap<K, V> before,
+            PersistentTreeMap<K, V> after,
+            ToIntFunction<V> length) {
         long bytes = 0;
-        for (Map.Entry<K, V> entry : after.entrySet()) {
-            if (before.get(entry.getKey()) != entry.getValue()) {
-                bytes +=
-                        OBJECT_BYTES + BYTES_PER_ENCODED_BYTE * length.applyAsInt(entry.getValue());
+        for (Change<K, V> change : after.changesSince(before)) {
+            if (change.after() != null) {
+                bytes += OBJECT_BYTES + BYTES_PER_ENCODED_BYTE * length.applyAsInt(change.after());
             }
         }
         return bytes;

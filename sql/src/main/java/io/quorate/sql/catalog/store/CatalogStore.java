@@ -38,7 +38,7 @@ public final class CatalogStore {
     public Catalog apply(CatalogEdits edits, Catalog base) {
         StoredCatalog objects = new StoredCatalog(base, base);
         edits.rows().forEach(row -> objects.take(row.key(), row.value()));
-        return objects.catalog(base.version(), systemViews);
+        return objects.catalog(base.version());
     }
 
     /// The version of the schema in the transaction's snapshot, which [#load] would read.
@@ -81,7 +81,7 @@ public final class CatalogStore {
                 }
             }
         }
-        return objects.catalog(version, systemViews);
+        return objects.catalog(version);
     }
 
     /// The catalog in the transaction's snapshot, read as what changed since a version that is known. The
@@ -101,7 +101,7 @@ public final class CatalogStore {
         StoredCatalog objects = new StoredCatalog(known, known);
         var values = transaction.getAll(List.copyOf(changed));
         changed.forEach(key -> objects.take(key, values.get(key)));
-        return objects.catalog(version, systemViews);
+        return objects.catalog(version);
     }
 
     /// The keys that changed between two versions; null if not all of that is noted, as where the newer one

@@ -3,8 +3,6 @@ package io.quorate.sql.catalog.store;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.sql.catalog.Catalog;
 import io.quorate.sql.catalog.DatabaseDescriptor;
-import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,16 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies stored rows to a catalog, sorting them by scope.
 final class StoredCatalog {
-    private final Catalog known;
+    private Catalog known;
     private final Catalog similar;
-    private final Map<Long, DatabaseDescriptor> databases = new TreeMap<>();
+
     private final Map<Long, StoredObjects> changed = new TreeMap<>();
 
     /// @param similar as in [StoredObjects]
     StoredCatalog(Catalog known, Catalog similar) {
         this.similar = similar;
         this.known = known;
-        known.databases().forEach(database -> databases.put(database.oid(), database));
     }
 
     /// @param value null where there is no row
@@ -35,22 +32,19 @@ final class StoredCatalog {
             return;
         }
         DatabaseDescriptor database = value == null ? null : DatabaseCodec.read(value);
-        if (database == null) {
-            databases.remove(CatalogRow.DATABASES.oid(key));
-        } else {
-            databases.put(database.oid(), database);
+        known =
+                database == null
+                        ? known.withoutDatabase(CatalogRow.DATABASES.oid(key))
+                        : known.with(database);
+    }
+
+    Catalog catalog(long version) {
+        Catalog catalog = known.withVersion(version);
+        for (Map.Entry<Long, StoredObjects> scope : changed.entrySet()) {
+            if (scope.getKey() == Catalog.SHARED || catalog.database(scope.getKey()) != null) {
+                catalog = catalog.with(scope.getKey(), scope.getValue().objects());
+            }
         }
-    }
-
-    Catalog catalog(long version, Schema.SystemViews systemViews) {
-        Map<Long, SchemaObjects> scopes = new TreeMap<>();
-        scopes.put(Catalog.SHARED, objects(Catalog.SHARED));
-        databases.keySet().forEach(oid -> scopes.put(oid, objects(oid)));
-        return new Catalog(version, databases, scopes, systemViews);
-    }
-
-    private SchemaObjects objects(long scope) {
-        StoredObjects objects = changed.get(scope);
-        return objects == null ? known.objects(scope) : objects.objects();
+        return catalog;
     }
 }

@@ -14,118 +14,126 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
 import io.quorate.sql.catalog.codec.TypeCodec;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Makes objects of the catalog's rows.
 final class StoredObjects {
-    private final Map<Long, NamespaceDescriptor> namespaces;
-    private final Map<Long, TypeDescriptor> types;
-    private final Map<Long, TableDescriptor> tables;
-    private final Map<Long, SequenceDescriptor> sequences;
-    private final Map<Long, ViewDescriptor> views;
-    private final Map<CommentTarget, String> comments;
-    private final Map<Long, RoleDescriptor> roles;
-    private final Map<Long, RightsDescriptor> rights;
+    private PersistentTreeMap<Long, NamespaceDescriptor> namespaces;
+    private PersistentTreeMap<Long, TypeDescriptor> types;
+    private PersistentTreeMap<Long, TableDescriptor> tables;
+    private PersistentTreeMap<Long, SequenceDescriptor> sequences;
+    private PersistentTreeMap<Long, ViewDescriptor> views;
+    private PersistentTreeMap<CommentTarget, String> comments;
+    private PersistentTreeMap<Long, RoleDescriptor> roles;
+    private PersistentTreeMap<Long, RightsDescriptor> rights;
+    private final SchemaObjects known;
     private final SchemaObjects similar;
 
     /// @param known what there is before the first row
     /// @param similar whose objects are used in place of equal ones that are read
     StoredObjects(SchemaObjects known, SchemaObjects similar) {
+        this.known = known;
         this.similar = similar;
-        namespaces = new TreeMap<>(known.namespaces());
-        types = new TreeMap<>(known.types());
-        tables = new TreeMap<>(known.tables());
-        sequences = new TreeMap<>(known.sequences());
-        views = new TreeMap<>(known.views());
-        comments = new TreeMap<>(known.comments());
-        roles = new TreeMap<>(known.roles());
-        rights = new TreeMap<>(known.rights());
+        namespaces = known.namespaces();
+        types = known.types();
+        tables = known.tables();
+        sequences = known.sequences();
+        views = known.views();
+        comments = known.comments();
+        roles = known.roles();
+        rights = known.rights();
     }
 
     /// @param value null where there is no row
     void take(ByteSlice key, @Nullable ByteSlice value) {
         if (CatalogRow.COMMENTS.has(key)) {
-            set(
-                    comments,
-                    similar.comments(),
-                    CatalogRow.commentTarget(key),
-                    value,
-                    row -> DescriptorCodec.readComment(row).text());
-        } else if (!(takes(
-                        CatalogRow.NAMESPACES,
-                        namespaces,
-                        similar.namespaces(),
-                        DescriptorCodec::readNamespace,
-                        key,
-                        value)
-                || takes(CatalogRow.TYPES, types, similar.types(), TypeCodec::read, key, value)
-                || takes(
-                        CatalogRow.TABLES,
-                        tables,
-                        similar.tables(),
-                        DescriptorCodec::readTable,
-                        key,
-                        value)
-                || takes(
-                        CatalogRow.SEQUENCES,
-                        sequences,
-                        similar.sequences(),
-                        DescriptorCodec::readSequence,
-                        key,
-                        value)
-                || takes(
-                        CatalogRow.VIEWS,
-                        views,
-                        similar.views(),
-                        DescriptorCodec::readView,
-                        key,
-                        value)
-                || takes(CatalogRow.ROLES, roles, similar.roles(), RoleCodec::readRole, key, value)
-                || takes(
-                        CatalogRow.RIGHTS,
-                        rights,
-                        similar.rights(),
-                        RoleCodec::readRights,
-                        key,
-                        value))) {
+            comments =
+                    set(
+                            comments,
+                            similar.comments(),
+                            CatalogRow.commentTarget(key),
+                            value,
+                            row -> DescriptorCodec.readComment(row).text());
+        } else if (CatalogRow.NAMESPACES.has(key)) {
+            namespaces =
+                    set(
+                            namespaces,
+                            similar.namespaces(),
+                            CatalogRow.NAMESPACES.oid(key),
+                            value,
+                            DescriptorCodec::readNamespace);
+        } else if (CatalogRow.TYPES.has(key)) {
+            types = set(types, similar.types(), CatalogRow.TYPES.oid(key), value, TypeCodec::read);
+        } else if (CatalogRow.TABLES.has(key)) {
+            tables =
+                    set(
+                            tables,
+                            similar.tables(),
+                            CatalogRow.TABLES.oid(key),
+                            value,
+                            DescriptorCodec::readTable);
+        } else if (CatalogRow.SEQUENCES.has(key)) {
+            sequences =
+                    set(
+                            sequences,
+                            similar.sequences(),
+                            CatalogRow.SEQUENCES.oid(key),
+                            value,
+                            DescriptorCodec::readSequence);
+        } else if (CatalogRow.VIEWS.has(key)) {
+            views =
+                    set(
+                            views,
+                            similar.views(),
+                            CatalogRow.VIEWS.oid(key),
+                            value,
+                            DescriptorCodec::readView);
+        } else if (CatalogRow.ROLES.has(key)) {
+            roles =
+                    set(
+                            roles,
+                            similar.roles(),
+                            CatalogRow.ROLES.oid(key),
+                            value,
+                            RoleCodec::readRole);
+        } else if (CatalogRow.RIGHTS.has(key)) {
+            rights =
+                    set(
+                            rights,
+                            similar.rights(),
+                            CatalogRow.RIGHTS.oid(key),
+                            value,
+                            RoleCodec::readRights);
+        } else {
             throw new CorruptBytes("the catalog has a key of an unknown kind: " + key);
         }
     }
 
-    private static <T> boolean takes(
-            CatalogRow kind,
-            Map<Long, T> all,
-            Map<Long, T> similar,
-            Function<ByteSlice, T> read,
-            ByteSlice key,
-            @Nullable ByteSlice value) {
-        if (!kind.has(key)) {
-            return false;
-        }
-        set(all, similar, kind.oid(key), value, read);
-        return true;
-    }
-
-    private static <K, T> void set(
-            Map<K, T> all,
+    private static <K extends Comparable<K>, T> PersistentTreeMap<K, T> set(
+            PersistentTreeMap<K, T> all,
             Map<K, T> similar,
             K key,
             @Nullable ByteSlice value,
             Function<ByteSlice, T> read) {
         if (value == null) {
-            all.remove(key);
-        } else {
-            T object = read.apply(value);
-            T same = similar.get(key);
-            all.put(key, same != null && same.equals(object) ? same : object);
+            return all.without(key);
         }
+        T object = read.apply(value);
+        T same = similar.get(key);
+        return all.with(key, same != null && same.equals(object) ? same : object);
     }
 
     SchemaObjects objects() {
-        return new SchemaObjects(
-                namespaces, types, tables, sequences, views, comments, roles, rights);
+        return known.withNamespaces(namespaces)
+                .withTypes(types)
+                .withTables(tables)
+                .withSequences(sequences)
+                .withViews(views)
+                .withComments(comments)
+                .withRoles(roles)
+                .withRights(rights);
     }
 }

@@ -48,12 +48,7 @@ public final class ObjectNames {
                 table,
                 columns,
                 label,
-                name ->
-                        schema.tables().stream()
-                                        .noneMatch(each ->
-                                                each.schema().equals(inSchema)
-                                                        && each.hasConstraint(name))
-                                && given.add(name));
+                name -> !schema.hasConstraint(inSchema, name) && given.add(name));
     }
 
     /// Takes a written name, 42P07 where it is taken.

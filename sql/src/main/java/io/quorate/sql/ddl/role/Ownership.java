@@ -53,7 +53,7 @@ public final class Ownership {
             return;
         }
         Schema others = committed.schema(after.databaseOid());
-        for (Securable object : Securable.all(after)) {
+        for (Securable object : Securable.changed(before, after)) {
             if (after.rights(object.oid()) != null) {
                 continue;
             }
@@ -85,12 +85,7 @@ public final class Ownership {
     private static boolean exists(Securable object, Schema schema) {
         long oid = object.oid();
         return switch (object.kind()) {
-            case TABLE ->
-                    schema.table(oid) != null
-                            || (schema.find(object.namespace(), object.name(), List.of())
-                                            instanceof TablePart same
-                                    && same.oid() == oid)
-                            || schema.relation(oid) != null;
+            case TABLE -> schema.relation(oid) != null;
             case SEQUENCE -> schema.sequence(oid) != null;
             case TYPE -> schema.type(oid) != null;
             case SCHEMA ->
@@ -113,8 +108,8 @@ public final class Ownership {
     /// The new owner takes the old one's place in the grants. A table's sequences go with it.
     private static void move(long object, long to, SchemaTransaction changes) {
         Schema schema = changes.known();
-        for (SequenceDescriptor sequence : schema.sequences()) {
-            if (sequence.ownerTable() == object && !Schema.isTemporary(sequence.schema())) {
+        for (SequenceDescriptor sequence : schema.sequencesOf(object)) {
+            if (!Schema.isTemporary(sequence.schema())) {
                 move(sequence.oid(), to, changes);
             }
         }

@@ -16,18 +16,16 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Dependencies.Target;
 import io.quorate.sql.type.SqlType;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the [Footprint] of the step from one catalog to another. Each kind of object states here
@@ -95,27 +93,21 @@ final class CatalogDiff {
     }
 
     private Footprint compute() {
-        compare("database", databases(before), databases(after), this::database);
-        compareScope();
-        for (DatabaseDescriptor database : after.databases()) {
-            scope = database.oid();
-            compareScope();
+        compare("database", before.databasesByOid(), after.databasesByOid(), this::database);
+        for (Change<Long, SchemaObjects> changed : after.scopes().changesSince(before.scopes())) {
+            scope = changed.key();
+            if (scope == Catalog.SHARED || after.database(scope) != null) {
+                compareScope();
+            }
         }
         footprint.shared().removeAll(footprint.exclusive());
         return footprint;
     }
 
-    private static Map<Long, DatabaseDescriptor> databases(Catalog catalog) {
-        return catalog.databases().stream()
-                .collect(Collectors.toMap(DatabaseDescriptor::oid, Function.identity()));
-    }
-
     private void compareScope() {
         SchemaObjects old = before.objects(scope);
         SchemaObjects now = after.objects(scope);
-        if (isIdentical(old, now)) {
-            return;
-        }
+
         if (scope != Catalog.SHARED && before.database(scope) == null) {
             // Nobody else can reach the objects of a new database, but their roles.
             now.rights().forEach((object, rights) -> note(new Traits(""), rights(object, rights)));
@@ -141,12 +133,14 @@ final class CatalogDiff {
     }
 
     private <K extends Comparable<K>, V> void compare(
-            String name, Map<K, V> old, Map<K, V> now, Kind<K, V> kind) {
-        Map<K, V> all = new TreeMap<>(old);
-        all.putAll(now);
-        for (K key : all.keySet()) {
-            V was = old.get(key);
-            V is = now.get(key);
+            String name,
+            PersistentTreeMap<K, V> old,
+            PersistentTreeMap<K, V> now,
+            Kind<K, V> kind) {
+        for (Change<K, V> change : now.changesSince(old)) {
+            K key = change.key();
+            V was = change.before();
+            V is = change.after();
             if (was == null || is == null || !same.test(was, is)) {
                 footprint.exclusive().add(Footprint.row(name, scope, key));
                 if (scope != Catalog.SHARED) {

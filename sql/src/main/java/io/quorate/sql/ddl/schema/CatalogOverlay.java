@@ -72,7 +72,10 @@ public final class CatalogOverlay {
         write.accept(out);
         working =
                 working.with(
-                        scope, scope == Catalog.SHARED ? objects : withoutOrphans(objects, out));
+                        scope,
+                        scope == Catalog.SHARED
+                                ? objects
+                                : withoutOrphans(objects, working.objects(scope), out));
     }
 
     /// Changes the list of databases.
@@ -81,13 +84,14 @@ public final class CatalogOverlay {
         working = changed;
     }
 
-    private static SchemaObjects withoutOrphans(SchemaObjects objects, CatalogWriter out) {
+    private static SchemaObjects withoutOrphans(
+            SchemaObjects objects, SchemaObjects before, CatalogWriter out) {
         SchemaObjects kept = objects;
-        for (CommentTarget orphan : objects.orphanedComments()) {
+        for (CommentTarget orphan : objects.orphanedComments(before)) {
             out.removeComment(orphan);
             kept = kept.withoutComment(orphan);
         }
-        for (long orphan : objects.orphanedRights()) {
+        for (long orphan : objects.orphanedRights(before)) {
             out.removeRights(orphan);
             kept = kept.withoutRights(orphan);
         }

@@ -61,9 +61,6 @@ public final class SchemaManager {
     private final SchemaLeases leases;
     private final Supplier<SessionLocks> backgroundLocks;
 
-    /// The last schema installed in which no table is blocked.
-    private volatile @Nullable Catalog unblocked;
-
     /// No node has, nor ever gets again, a lease on a version below this one.
     private volatile long everyoneAt;
 
@@ -130,7 +127,7 @@ public final class SchemaManager {
 
     /// Whether a table of this schema may be in the middle of a change.
     public boolean mayHaveBlockedTables(Catalog schema) {
-        return schema != unblocked;
+        return schema != leases.current() || schema.hasBlockedTables();
     }
 
     /// The catalog in a transaction's snapshot.
@@ -335,9 +332,6 @@ public final class SchemaManager {
 
     private void install(Catalog committed) {
         if (leases.install(committed)) {
-            if (committed.tables().stream().noneMatch(TableDescriptor::writesBlocked)) {
-                unblocked = committed;
-            }
             log.info("schema learned node={} version={}", env.node(), committed.version());
         }
     }

@@ -21,6 +21,7 @@ import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.CatalogSize;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.catalog.store.CatalogWriter;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.load.KeySink;
@@ -81,8 +82,8 @@ public final class SchemaTransaction {
 
     private final Set<Long> created = new TreeSet<>();
 
-    /// The counters of the sequences that it dropped or changed.
-    private final Set<Long> oldCounters = new TreeSet<>();
+    /// By counter, the oids of the sequences that it dropped or changed.
+    private final Map<Long, Long> oldCounters = new TreeMap<>();
 
     /// Numbers under which this transaction put what was a table before.
     private final Set<Long> emptied = new TreeSet<>();
@@ -221,9 +222,11 @@ public final class SchemaTransaction {
         if (footprint.exclusive().isEmpty()) {
             return;
         }
-        for (TableDescriptor old : overlay.base().tables()) {
-            TableDescriptor now = after.table(old.oid());
-            if (overlay.hasTable(old.oid())
+        for (Change<Long, TableDescriptor> change : after.tablesChangedSince(before)) {
+            TableDescriptor old = overlay.base().table(change.key());
+            TableDescriptor now = change.after();
+            if (old != null
+                    && overlay.hasTable(old.oid())
                     && !takenOver.contains(old.oid())
                     && (now != null || after.database(databaseOf(old)) != null)) {
                 requireInSnapshot(old);
@@ -523,13 +526,13 @@ public final class SchemaTransaction {
     public void put(SequenceDescriptor sequence) {
         SequenceDescriptor before = known().sequence(sequence.oid());
         if (before != null && before.counter() != sequence.counter()) {
-            oldCounters.add(before.counter());
+            oldCounters.put(before.counter(), before.oid());
         }
         change(sequence.schema(), out -> out.put(sequence), objects -> objects.with(sequence));
     }
 
     public void remove(SequenceDescriptor sequence) {
-        oldCounters.add(sequence.counter());
+        oldCounters.put(sequence.counter(), sequence.oid());
         change(
                 sequence.schema(),
                 out -> out.remove(sequence),
@@ -576,11 +579,11 @@ public final class SchemaTransaction {
                 .objects(oid)
                 .sequences()
                 .values()
-                .forEach(each -> oldCounters.add(each.counter()));
+                .forEach(each -> oldCounters.put(each.counter(), each.oid()));
         Transaction reader = manager.begin(true);
         try {
             overlay.changeDatabases(
-                    out -> out.remove(database, reader), catalog().without(database));
+                    out -> out.remove(database, reader), catalog().withoutDatabase(oid));
         } finally {
             reader.rollback();
         }
@@ -685,17 +688,22 @@ public final class SchemaTransaction {
             return;
         }
         // A rollback to a savepoint, or a statement that ran again, may have kept some.
-        Stream.concat(
-                        committed.databases().stream()
-                                .map(database -> committed.objects(database.oid())),
-                        Stream.of(temporary.mark().objects()))
-                .flatMap(objects -> objects.sequences().values().stream())
-                .forEach(sequence -> oldCounters.remove(sequence.counter()));
+        oldCounters.entrySet().removeIf(old -> isInUse(old.getKey(), old.getValue(), committed));
         try {
-            oldCounters.forEach(manager.counters()::delete);
+            oldCounters.keySet().forEach(manager.counters()::delete);
         } catch (QuorateException unreachable) {
-            log.info("counters of dropped sequences remain ids={}", oldCounters, unreachable);
+            log.info(
+                    "counters of dropped sequences remain ids={}",
+                    oldCounters.keySet(),
+                    unreachable);
         }
+    }
+
+    private boolean isInUse(long counter, long sequence, Catalog committed) {
+        return Stream.concat(
+                        committed.scopes().values().stream(), Stream.of(temporary.mark().objects()))
+                .map(objects -> objects.sequences().get(sequence))
+                .anyMatch(kept -> kept != null && kept.counter() == counter);
     }
 
     /// After a rollback: others may write again to what was taken over.

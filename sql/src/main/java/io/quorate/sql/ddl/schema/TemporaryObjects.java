@@ -120,7 +120,7 @@ public final class TemporaryObjects {
 
     void change(UnaryOperator<SchemaObjects> change) {
         SchemaObjects objects = change.apply(current.objects());
-        for (CommentTarget orphan : objects.orphanedComments()) {
+        for (CommentTarget orphan : objects.orphanedComments(current.objects())) {
             objects = objects.withoutComment(orphan);
         }
         memory.grow(DescriptorSizes.added(current.objects(), objects));

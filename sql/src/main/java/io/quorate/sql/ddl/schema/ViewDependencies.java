@@ -23,7 +23,7 @@ public final class ViewDependencies {
     /// @param column the number of a column or attribute; 0 for the object itself
     public static List<Derived> readersOf(long oid, int column, Schema schema) {
         Dependencies.Target target = new Dependencies.Target(oid, column);
-        return schema.derived().stream()
+        return Derived.of(schema.mentioning(oid, Relation.class).stream()).stream()
                 .filter(view ->
                         hasColumnOf(view, target)
                                 || Dependencies.include(view.query(), target, schema))

@@ -21,7 +21,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// What else goes when something is dropped, in the order in which it was found: refused under
 /// RESTRICT, dropped and told of under CASCADE.
@@ -37,7 +36,6 @@ public final class Dependents {
     private final Set<Long> goingObjects = new HashSet<>();
     private final Map<Long, Set<String>> goingColumns = new HashMap<>();
     private final Schema schema;
-    private @Nullable List<ExpressionUse> allExpressions;
 
     public Dependents(DdlSession session) {
         this.session = session;
@@ -60,11 +58,8 @@ public final class Dependents {
     public void addUsers(long oid, int column, String on) {
         Dependencies.Target target = new Dependencies.Target(oid, column);
         targets.add(target);
-        if (allExpressions == null) {
-            allExpressions = ExpressionUse.all(schema, session);
-        }
-        for (ExpressionUse use : allExpressions) {
-            if (use.targets().contains(target) && !isGoing(use)) {
+        for (ExpressionUse use : ExpressionUse.of(target, schema, session)) {
+            if (!isGoing(use)) {
                 expressions.add(use);
                 note(use.description(), on);
             }
@@ -74,9 +69,8 @@ public final class Dependents {
 
     /// Adds the users of the sequences that a column owns; with 0, of those of all columns.
     public void addUsersOfSequences(TableDescriptor table, int column) {
-        for (SequenceDescriptor sequence : schema.sequences()) {
-            if (sequence.ownerTable() == table.oid()
-                    && (column == 0 || sequence.ownerColumn() == column)) {
+        for (SequenceDescriptor sequence : schema.sequencesOf(table.oid())) {
+            if (column == 0 || sequence.ownerColumn() == column) {
                 addUsers(
                         sequence.oid(),
                         0,
@@ -100,11 +94,10 @@ public final class Dependents {
         if (now.version() == schema.version()) {
             return;
         }
-        boolean missed =
-                ExpressionUse.all(now, session).stream()
-                        .anyMatch(use ->
-                                !Collections.disjoint(use.targets(), targets) && !isGoing(use));
+        boolean missed = false;
         for (Dependencies.Target target : targets) {
+            missed |=
+                    ExpressionUse.of(target, now, session).stream().anyMatch(use -> !isGoing(use));
             missed |=
                     ViewDependencies.readersOf(target.oid(), target.column(), now).stream()
                             .anyMatch(view -> !goingObjects.contains(view.oid()));

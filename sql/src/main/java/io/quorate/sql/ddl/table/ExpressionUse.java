@@ -5,7 +5,6 @@ import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
-import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
@@ -31,15 +30,13 @@ public record ExpressionUse(
         Set<String> columns,
         Set<Dependencies.Target> targets,
         Runnable drop) {
-    public static List<ExpressionUse> all(Schema schema, DdlSession session) {
+    /// The expressions that depend on an object or on one of its columns.
+    public static List<ExpressionUse> of(
+            Dependencies.Target target, Schema schema, DdlSession session) {
         Finder finder = new Finder(schema, session, new ArrayList<>());
-        schema.tables().forEach(finder::table);
-        for (TypeDescriptor type : schema.types()) {
-            if (type instanceof DomainType domain) {
-                finder.domain(domain);
-            }
-        }
-        return finder.found();
+        schema.mentioning(target.oid(), TableDescriptor.class).forEach(finder::table);
+        schema.mentioning(target.oid(), DomainType.class).forEach(finder::domain);
+        return finder.found().stream().filter(use -> use.targets().contains(target)).toList();
     }
 
     private record Finder(Schema schema, DdlSession session, List<ExpressionUse> found) {

@@ -45,10 +45,8 @@ final class IdentityChanges {
         if (column.identity() == Identity.NONE) {
             throw wrong(column, found, "is not an identity column");
         }
-        for (SequenceDescriptor sequence : List.copyOf(session.changes().known().sequences())) {
-            if (!set.options().isEmpty()
-                    && sequence.ownerTable() == found.oid()
-                    && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : session.changes().known().sequencesOf(found.oid())) {
+            if (!set.options().isEmpty() && sequence.ownerColumn() == column.id()) {
                 new SequenceChanges(session).alter(sequence, set.options());
             }
         }
@@ -73,8 +71,8 @@ final class IdentityChanges {
         dependents.going(found, column.name());
         dependents.addUsersOfSequences(found, column.id());
         dependents.judge("the identity of column " + column.name(), false);
-        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
-            if (sequence.ownerTable() == found.oid() && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : changes.known().sequencesOf(found.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
                 changes.remove(sequence);
             }
         }

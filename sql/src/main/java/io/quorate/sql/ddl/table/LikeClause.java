@@ -148,8 +148,8 @@ public final class LikeClause {
     }
 
     private SequenceDescriptor sequenceOf(TableDescriptor table, ColumnDescriptor column) {
-        for (SequenceDescriptor sequence : schema.sequences()) {
-            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : schema.sequencesOf(table.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
                 return sequence;
             }
         }

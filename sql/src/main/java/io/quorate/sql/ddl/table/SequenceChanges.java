@@ -56,10 +56,8 @@ public final class SequenceChanges {
 
     /// TRUNCATE … RESTART IDENTITY.
     public void restartOwnedBy(TableDescriptor table) {
-        for (SequenceDescriptor sequence : List.copyOf(session.changes().known().sequences())) {
-            if (sequence.ownerTable() == table.oid()) {
-                session.changes().put(restarted(sequence, sequence.start()));
-            }
+        for (SequenceDescriptor sequence : session.changes().known().sequencesOf(table.oid())) {
+            session.changes().put(restarted(sequence, sequence.start()));
         }
     }
 

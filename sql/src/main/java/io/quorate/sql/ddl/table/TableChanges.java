@@ -356,8 +356,8 @@ public final class TableChanges {
         columns.removeIf(each -> gone.contains(each.id()));
         List<IndexDescriptor> secondary = new ArrayList<>(table.secondary());
         secondary.removeIf(index -> gone.stream().anyMatch(index::isAbout));
-        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
-            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
                 changes.remove(sequence);
             }
         }

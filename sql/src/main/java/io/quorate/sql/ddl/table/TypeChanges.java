@@ -181,8 +181,8 @@ final class TypeChanges {
                     ErrorCode.INVALID_PARAMETER_VALUE,
                     "identity column type must be smallint, integer, or bigint");
         }
-        for (SequenceDescriptor sequence : List.copyOf(changes.known().sequences())) {
-            if (sequence.ownerTable() == table.oid() && sequence.ownerColumn() == column.id()) {
+        for (SequenceDescriptor sequence : changes.known().sequencesOf(table.oid())) {
+            if (sequence.ownerColumn() == column.id()) {
                 changes.put(SequenceBuilder.retyped(sequence, type));
             }
         }

@@ -5,7 +5,9 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.type.SqlType;
@@ -24,15 +26,19 @@ public final class RowTypeUsers {
         if (after == before) {
             return;
         }
-        for (long oid : usedComposites(after)) {
-            TableDescriptor old = before.table(oid);
-            TableDescriptor now = after.table(oid);
-            if (old != null && now == null) {
+        for (Change<Long, TableDescriptor> change :
+                after.objects().tables().changesSince(before.objects().tables())) {
+            TableDescriptor old = change.before();
+            TableDescriptor now = change.after();
+            if (old == null
+                    || (now != null && old.rowType().type().equals(now.rowType().type()))
+                    || !isUsed(old.oid(), after)) {
+                continue;
+            }
+            if (now == null) {
                 throw DdlErrors.unsupported("attaching a table whose row type is in use", 0);
             }
-            if (old != null && now != null && !old.rowType().type().equals(now.rowType().type())) {
-                follow(old, now, session);
-            }
+            follow(old, now, session);
         }
     }
 
@@ -58,18 +64,19 @@ public final class RowTypeUsers {
         return old.sameTypeAs(now) && old.typmod() == now.typmod();
     }
 
-    private static Set<Long> usedComposites(Schema schema) {
+    private static boolean isUsed(long rowType, Schema schema) {
         Set<Long> used = new TreeSet<>();
-        for (TableDescriptor table : schema.tables()) {
+        for (TableDescriptor table : schema.mentioning(rowType, TableDescriptor.class)) {
             for (ColumnDescriptor column : table.columns()) {
                 addComposites(column.type(), used);
             }
         }
-        for (ViewDescriptor view : schema.views()) {
+        for (ViewDescriptor view : schema.mentioning(rowType, ViewDescriptor.class)) {
             view.columns().forEach(column -> addComposites(column.type(), used));
         }
-        schema.types().forEach(type -> addComposites(type.type(), used));
-        return used;
+        schema.mentioning(rowType, TypeDescriptor.class)
+                .forEach(type -> addComposites(type.type(), used));
+        return used.contains(rowType);
     }
 
     private static void addComposites(SqlType type, Set<Long> found) {

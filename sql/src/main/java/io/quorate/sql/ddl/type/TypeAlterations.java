@@ -175,8 +175,7 @@ public final class TypeAlterations {
         Schema schema = session.changes().known();
         Dependencies.Target target = new Dependencies.Target(type.oid(), 0);
         if (!ViewDependencies.readersOf(type.oid(), 0, schema).isEmpty()
-                || ExpressionUse.all(schema, session).stream()
-                        .anyMatch(use -> use.targets().contains(target))) {
+                || !ExpressionUse.of(target, schema, session).isEmpty()) {
             throw new QuorateException(
                     ErrorCode.FEATURE_NOT_SUPPORTED,
                     "cannot alter type \""

@@ -9,11 +9,13 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.optimize.ShortScan;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The plans that were made for one schema and search path. For all sessions that have both.
+/// The plans that are valid for one schema and search path. For all sessions that have both. The spaces of a database's
+/// versions share their entries, and each skips those that do not hold in its schema.
 public final class PlanSpace {
     private static final int PLANS_MAX = 1024;
     private static final int SHAPES_MAX = 4096;
@@ -27,17 +29,34 @@ public final class PlanSpace {
     private static final int KEY_BYTES = 128;
 
     private final LongConsumer added;
-    private volatile boolean isRetired;
+    private final AtomicBoolean isRetired;
     private final Schema schema;
     private final List<String> searchPath;
-    private final RecentMap<String, CachedPlan> byText = new RecentMap<>(PLANS_MAX);
-    private final RecentMap<TextKey, Shape> shapes = new RecentMap<>(SHAPES_MAX);
+    private final RecentMap<String, CachedPlan> byText;
+    private final RecentMap<TextKey, Shape> shapes;
 
     /// @param added is told the bytes of each entry before it is added
     PlanSpace(Schema schema, List<String> searchPath, LongConsumer added) {
         this.added = added;
         this.schema = schema;
         this.searchPath = searchPath;
+        isRetired = new AtomicBoolean();
+        byText = new RecentMap<>(PLANS_MAX);
+        shapes = new RecentMap<>(SHAPES_MAX);
+    }
+
+    private PlanSpace(Schema schema, PlanSpace other) {
+        this.schema = schema;
+        added = other.added;
+        searchPath = other.searchPath;
+        isRetired = other.isRetired;
+        byText = other.byText;
+        shapes = other.shapes;
+    }
+
+    /// The space of another version of the schema.
+    PlanSpace in(Schema other) {
+        return other == schema ? this : new PlanSpace(other, this);
     }
 
     public Schema schema() {
@@ -46,7 +65,7 @@ public final class PlanSpace {
 
     public boolean isFor(Schema wantedSchema, List<String> wantedPath) {
         // The path of a session stays the same object while nothing changes.
-        return !isRetired
+        return !isRetired.get()
                 && schema == wantedSchema
                 && (searchPath == wantedPath || searchPath.equals(wantedPath));
     }
@@ -55,15 +74,19 @@ public final class PlanSpace {
     ///
     /// @param text takes `sql` apart
     public @Nullable CachedPlan find(String sql, StatementText text) {
-        CachedPlan same = byText.get(sql);
+        CachedPlan same = findSame(sql);
         if (same != null) {
             return same;
         }
         return text.take(sql)
                         && text.literals() > 0
                         && shapes.get(text.rest()) instanceof Shape.Known known
-                ? known.plans().get(text.closedTexts(known.holes()))
+                ? valid(known.plans().get(text.closedTexts(known.holes())))
                 : null;
+    }
+
+    private @Nullable CachedPlan valid(@Nullable CachedPlan known) {
+        return known != null && known.plan().reads().holdIn(schema) ? known : null;
     }
 
     /// Remembers the plan that was made for a text.
@@ -81,7 +104,7 @@ public final class PlanSpace {
             return;
         }
         Shape shape = shapes.get(text.rest());
-        if (shape == null) {
+        if (shape == null || !shape.holdsIn(schema)) {
             added.accept(KEY_BYTES + 2L * sql.length());
             shapes.put(text.rest().copy(), new Shape.Seen());
         } else if (shape instanceof Shape.Refused || hasPlan(shape, text)) {
@@ -92,14 +115,14 @@ public final class PlanSpace {
     }
 
     /// If so, that plan does not serve the text's values.
-    private static boolean hasPlan(Shape shape, StatementText text) {
+    private boolean hasPlan(Shape shape, StatementText text) {
         return shape instanceof Shape.Known known
-                && known.plans().get(text.closedTexts(known.holes())) != null;
+                && valid(known.plans().get(text.closedTexts(known.holes()))) != null;
     }
 
     /// The plan that [#learnSame] was given with the key.
     public @Nullable CachedPlan findSame(String key) {
-        return byText.get(key);
+        return valid(byText.get(key));
     }
 
     /// Remembers a plan for one text alone.
@@ -111,6 +134,16 @@ public final class PlanSpace {
         }
     }
 
+    void removeOutdated() {
+        byText.removeIf(known -> valid(known) == null);
+        shapes.removeIf(shape -> {
+            if (shape instanceof Shape.Known known) {
+                known.plans().removeIf(each -> valid(each) == null);
+            }
+            return !shape.holdsIn(schema);
+        });
+    }
+
     void clear() {
         byText.clear();
         shapes.clear();
@@ -118,7 +151,7 @@ public final class PlanSpace {
 
     /// The cache no longer counts this space; sessions look for another.
     void retire() {
-        isRetired = true;
+        isRetired.set(true);
     }
 
     private boolean admits(String key) {
@@ -147,17 +180,18 @@ public final class PlanSpace {
         } catch (QuorateException refused) {
             Cancellation.check();
             // Such as GROUP BY a + 1, which is the a + 1 of the select list only where both are 1.
-            return new Shape.Refused();
+            return new Shape.Refused(plan.reads());
         }
         @Nullable Hole[] holes = literals.holes();
-        Shape.Known known = before instanceof Shape.Known k ? k : new Shape.Known(holes);
+        Shape.Known known =
+                before instanceof Shape.Known k ? k : new Shape.Known(holes, plan.reads());
         if (literals.isAmbiguous()
                 || literals.readsSession()
                 || !known.leavesOpen(holes)
                 || !open.physical().isLike(plan.physical())
                 || (open.physical().dependsOnValues() && !ShortScan.mayServe(open.physical()))
                 || !open.physical().columns().equals(plan.physical().columns())) {
-            return new Shape.Refused();
+            return new Shape.Refused(plan.reads());
         }
         known.plans()
                 .put(

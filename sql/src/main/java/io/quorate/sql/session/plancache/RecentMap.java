@@ -1,6 +1,7 @@
 package io.quorate.sql.session.plancache;
 
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A map that keeps what was asked for lately: two halves, of which the older is dropped when the newer
@@ -35,6 +36,11 @@ final class RecentMap<K, V> {
         if (newer.size() > halfMax) {
             turn();
         }
+    }
+
+    void removeIf(Predicate<V> isUnwanted) {
+        newer.values().removeIf(entry -> isUnwanted.test(entry.value()));
+        older.values().removeIf(entry -> isUnwanted.test(entry.value()));
     }
 
     synchronized void clear() {

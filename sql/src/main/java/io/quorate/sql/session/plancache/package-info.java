@@ -5,9 +5,10 @@
 /// ([io.quorate.sql.bind.scope.OpenLiterals]) serves all that share the shape, apart from the literals that
 /// it depends on, by whose texts it is known, too.
 ///
-/// Everything else that a plan depends on is the same for a whole [PlanSpace]: the schema, as an
-/// object, and the search path. A change of the schema makes new spaces, so no plan outlives it; the
-/// statistics of tables are part of the schema. Where they tell values apart, a statement is known by its
+/// A plan also depends on the search path, which is the same for a whole [PlanSpace], and on what binding looked up in the
+/// schema ([io.quorate.sql.catalog.SchemaReads]). It outlives every schema change that leaves those lookups alone. The
+/// statistics of a table are part of its descriptor.
+/// Where they tell values apart, a statement is known by its
 /// exact text only ([io.quorate.sql.plan.PhysicalPlan#dependsOnValues()]), unless its values make it a
 /// [io.quorate.sql.optimize.ShortScan].
 @NullMarked

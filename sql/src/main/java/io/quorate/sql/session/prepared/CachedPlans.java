@@ -76,7 +76,7 @@ public final class CachedPlans {
             return same.script();
         }
         CachedPlan plan = space.find(sql, text);
-        StatementHandle handle = handle(sql, UNDECLARED, plan, space);
+        StatementHandle handle = handle(sql, UNDECLARED, plan);
         if (handle == null) {
             return null;
         }
@@ -95,13 +95,13 @@ public final class CachedPlans {
         }
         CachedPlan known =
                 isDeclared(declared) ? space.findSame(key(sql, declared)) : space.find(sql, text);
-        return handle(sql, declared, known, space);
+        return handle(sql, declared, known);
     }
 
     /// Null where no plan is known for its values, and where a literal is refused by its type: the error is that of whoever
     /// plans the statement.
     private @Nullable StatementHandle handle(
-            String sql, int[] declared, @Nullable CachedPlan known, PlanSpace space) {
+            String sql, int[] declared, @Nullable CachedPlan known) {
         if (known == null) {
             return null;
         }
@@ -114,8 +114,7 @@ public final class CachedPlans {
         if (!known.serves(literals)) {
             return null;
         }
-        return StatementHandle.ofKnown(
-                session, sql, session.typesOf(declared), known, literals, space.schema());
+        return StatementHandle.ofKnown(session, sql, session.typesOf(declared), known, literals);
     }
 
     /// Remembers the plan that was made for a text.

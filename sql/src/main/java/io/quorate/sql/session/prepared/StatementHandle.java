@@ -39,7 +39,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private int @Nullable [] parameterOids;
 
     private @Nullable CompiledPlan plan;
-    private @Nullable Schema plannedFor;
+
     private List<String> plannedPath = List.of();
     private final PlanChoice choice = new PlanChoice();
 
@@ -61,9 +61,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private long planningNanos = -1;
 
     /// A dropped plan serves again while something else, such as the plan cache, keeps it alive.
-    private @Nullable Dropped dropped;
-
-    private record Dropped(WeakReference<CompiledPlan> plan, WeakReference<Schema> schema) {}
+    private @Nullable WeakReference<CompiledPlan> dropped;
 
     /// For a statement with a plan.
     static StatementHandle ofRows(
@@ -71,8 +69,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             Statement statement,
             String text,
             List<@Nullable SqlType> declaredTypes,
-            CompiledPlan plan,
-            Schema schema) {
+            CompiledPlan plan) {
         StatementHandle handle =
                 new StatementHandle(
                         statement,
@@ -82,7 +79,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         columnsOf(session, plan.physical().columns()),
                         null,
                         NO_LITERALS);
-        handle.planned(plan, schema, session.searchPath());
+        handle.planned(plan, session.searchPath());
         return handle;
     }
 
@@ -94,8 +91,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             String text,
             List<@Nullable SqlType> declaredTypes,
             CachedPlan known,
-            @Nullable Object[] literals,
-            Schema schema) {
+            @Nullable Object[] literals) {
         CompiledPlan plan = known.plan();
         StatementHandle handle =
                 new StatementHandle(
@@ -106,7 +102,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         columnsOf(session, plan.physical().columns()),
                         known,
                         literals);
-        handle.planned(plan, schema, session.searchPath());
+        handle.planned(plan, session.searchPath());
         handle.planBytes = known.bytes();
         return handle;
     }
@@ -156,30 +152,31 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return List.of(columns);
     }
 
-    void planned(CompiledPlan newPlan, Schema schema, List<String> searchPath) {
+    void planned(CompiledPlan newPlan, List<String> searchPath) {
         plan = newPlan;
         hasPlan = true;
         writes = newPlan.physical().writes();
         planBytes = PlanSpace.planBytes();
         dropped = null;
         bound = null;
-        plannedFor = schema;
+
         plannedPath = searchPath;
         parameterTypes = newPlan.physical().parameterTypes();
         parameterOids = null;
     }
 
-    /// The plan, if it was made for just this schema and search path.
+    /// The plan, if it is valid in this schema and was made for this search path.
     @Nullable CompiledPlan planFor(Schema schema, List<String> searchPath) {
         if (dropped != null) {
-            plan = dropped.plan().get();
-            plannedFor = dropped.schema().get();
+            plan = dropped.get();
             dropped = null;
         }
-        return plannedFor == schema && plannedPath.equals(searchPath) ? plan : null;
+        return plan != null && plan.reads().holdIn(schema) && plannedPath.equals(searchPath)
+                ? plan
+                : null;
     }
 
-    /// The tree as it was bound last, if that was for just this schema and search path.
+    /// The tree as it was bound last, if its plan is still valid.
     @Nullable BoundStatement boundFor(Schema schema, List<String> searchPath) {
         return planFor(schema, searchPath) == null ? null : bound;
     }
@@ -227,11 +224,10 @@ public final class StatementHandle implements Prepared, ScriptStatement {
 
     /// Frees the plan; the next run makes it again.
     void dropPlan() {
-        if (plan != null && plannedFor != null) {
-            dropped = new Dropped(new WeakReference<>(plan), new WeakReference<>(plannedFor));
+        if (plan != null) {
+            dropped = new WeakReference<>(plan);
         }
         plan = null;
-        plannedFor = null;
         bound = null;
         known = null;
     }

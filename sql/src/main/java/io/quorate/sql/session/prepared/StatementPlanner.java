@@ -13,14 +13,19 @@ import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaReads;
+import io.quorate.sql.catalog.SchemaReads.Recorded;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.plancache.RecordedNames;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +97,7 @@ public final class StatementPlanner {
         Schema schema = session.schema();
         long beganNanos = clock.nanos();
         CompiledPlan plan = planning.apply(schema);
-        return StatementHandle.ofRows(session, statement, text, declaredTypes, plan, schema)
+        return StatementHandle.ofRows(session, statement, text, declaredTypes, plan)
                 .plannedIn(clock.nanos() - beganNanos);
     }
 
@@ -117,7 +122,7 @@ public final class StatementPlanner {
                                                                         values))));
     }
 
-    /// The plan for all values: the handle's own if the schema is still the one that it was made for.
+    /// The plan for all values: the handle's own unless something that it depends on has changed.
     public CompiledPlan genericPlanOf(StatementHandle handle, Schema schema) {
         memory.use(handle);
         CompiledPlan known = handle.planFor(schema, session.searchPath());
@@ -133,7 +138,7 @@ public final class StatementPlanner {
                             "cached plan must not change result type")
                     .withRoutine("RevalidateCachedQuery");
         }
-        handle.planned(plan, schema, session.searchPath());
+        handle.planned(plan, session.searchPath());
         return plan;
     }
 
@@ -170,6 +175,7 @@ public final class StatementPlanner {
         if (bound == null) {
             bound =
                     bind(handle.statement(), schema, declaredOf(handle), OpenLiterals.none())
+                            .result()
                             .statement();
             handle.bound(bound);
         }
@@ -181,30 +187,42 @@ public final class StatementPlanner {
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
-        Binder.Bound bound = bind(statement, schema, declaredTypes, literals);
+        Recorded<Binder.Bound> recorded = bind(statement, schema, declaredTypes, literals);
+        Binder.Bound bound = recorded.result();
         return planning(
                 statement,
-                () -> new CompiledPlan(planner().plan(bound.statement()), bound.privileges()));
+                () ->
+                        new CompiledPlan(
+                                planner().plan(bound.statement()),
+                                bound.privileges(),
+                                recorded.reads()));
     }
 
-    private Binder.Bound bind(
+    private Recorded<Binder.Bound> bind(
             Statement statement,
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
         memory.statement().plan().release();
-        return session.transactions()
-                .resolve(
-                        schema,
-                        seen -> {
-                            BindContext context =
-                                    new BindContext(seen, session.searchPath(), session.format());
-                            return planning(
-                                    statement,
-                                    () ->
-                                            binder.bindWithPrivileges(
-                                                    statement, context, declaredTypes, literals));
-                        });
+        Function<Schema, Binder.Bound> binding =
+                seen -> {
+                    // The plan depends on the types of its parameters, which were looked up before.
+                    declaredTypes.stream()
+                            .filter(Objects::nonNull)
+                            .forEach(type -> seen.typeByOid(type.oid()));
+                    SessionFormat format = session.format();
+                    BindContext context =
+                            new BindContext(
+                                    seen,
+                                    session.searchPath(),
+                                    format.withNames(new RecordedNames(format.names(), seen)));
+                    return planning(
+                            statement,
+                            () ->
+                                    binder.bindWithPrivileges(
+                                            statement, context, declaredTypes, literals));
+                };
+        return session.transactions().resolve(schema, seen -> SchemaReads.record(seen, binding));
     }
 
     private Planner planner() {

@@ -49,7 +49,10 @@ public final class ClassFamily {
     public void register(Contents contents) {
         contents.ofSchema(Schema.PG_CATALOG, "pg_class", this::relations);
         contents.ofSchema(Schema.PG_CATALOG, "pg_attribute", this::columns);
-        contents.ofSchema(Schema.PG_CATALOG, "pg_attrdef", ClassFamily::defaults);
+        contents.ofSchema(
+                Schema.PG_CATALOG,
+                "pg_attrdef",
+                (schema, rows) -> rows.addTables(schema, ClassFamily::defaults));
         contents.ofSchema(Schema.PG_CATALOG, "pg_description", ClassFamily::comments);
     }
 
@@ -67,7 +70,7 @@ public final class ClassFamily {
                     .set("relhasrules", !shape.table())
                     .set("relreplident", "n");
         }
-        ListedTable.all(schema).forEach(listed -> table(schema, listed, rows));
+        rows.addTables(schema, this::table);
         for (ViewDescriptor view : schema.views()) {
             relation(schema, rows, view.oid(), view.schema(), view.name(), "v")
                     .set("reloptions", options(view))
@@ -192,27 +195,7 @@ public final class ClassFamily {
         for (Shape shape : systemRelations) {
             columns(rows, shape.oid(), shape.columns());
         }
-        for (ListedTable listed : ListedTable.all(schema)) {
-            TableDescriptor table = listed.table();
-            droppedColumns(rows, table);
-            for (ColumnDescriptor column : table.visibleColumns()) {
-                column(rows, table.oid(), column.id(), column)
-                        .set("attislocal", listed.part() == null)
-                        .set("attinhcount", listed.part() == null ? 0 : 1)
-                        .set("atttypmod", typmod(column))
-                        .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
-                        .set("atthasdef", hasDefault(column))
-                        .set("attndims", column.dimensions())
-                        .set("atthasmissing", column.missing() != null)
-                        .set("attidentity", identity(column))
-                        .set("attgenerated", column.isGenerated() ? "s" : "")
-                        .set("atttypid", typeOid(column));
-            }
-            for (IndexDescriptor index : visibleIndexes(table)) {
-                indexColumns(rows, table, index);
-            }
-        }
-
+        rows.addTables(schema, this::tableColumns);
         for (ViewDescriptor view : schema.views()) {
             List<Long> domains = definitions.domains(view);
             for (int number = 1; number <= view.columns().size(); number++) {
@@ -238,6 +221,27 @@ public final class ClassFamily {
         }
         for (SequenceDescriptor sequence : schema.sequences()) {
             columns(rows, sequence.oid(), SequenceDescriptor.COLUMNS);
+        }
+    }
+
+    private void tableColumns(Schema schema, ListedTable listed, RowSet rows) {
+        TableDescriptor table = listed.table();
+        droppedColumns(rows, table);
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            column(rows, table.oid(), column.id(), column)
+                    .set("attislocal", listed.part() == null)
+                    .set("attinhcount", listed.part() == null ? 0 : 1)
+                    .set("atttypmod", typmod(column))
+                    .set("attacl", RoleFamily.rights(schema, table.oid(), column.id()))
+                    .set("atthasdef", hasDefault(column))
+                    .set("attndims", column.dimensions())
+                    .set("atthasmissing", column.missing() != null)
+                    .set("attidentity", identity(column))
+                    .set("attgenerated", column.isGenerated() ? "s" : "")
+                    .set("atttypid", typeOid(column));
+        }
+        for (IndexDescriptor index : visibleIndexes(table)) {
+            indexColumns(rows, table, index);
         }
     }
 
@@ -303,16 +307,15 @@ public final class ClassFamily {
                 .set("attcollation", entry.collation());
     }
 
-    private static void defaults(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
-            for (ColumnDescriptor column : table.visibleColumns()) {
-                if (hasDefault(column)) {
-                    rows.row()
-                            .set("oid", Oids.columnDefault(table.oid(), column.id()))
-                            .set("adrelid", table.oid())
-                            .set("adnum", column.id())
-                            .set("adbin", column.defaultSql());
-                }
+    private static void defaults(Schema schema, ListedTable listed, RowSet rows) {
+        TableDescriptor table = listed.table();
+        for (ColumnDescriptor column : table.visibleColumns()) {
+            if (hasDefault(column)) {
+                rows.row()
+                        .set("oid", Oids.columnDefault(table.oid(), column.id()))
+                        .set("adrelid", table.oid())
+                        .set("adnum", column.id())
+                        .set("adbin", column.defaultSql());
             }
         }
     }

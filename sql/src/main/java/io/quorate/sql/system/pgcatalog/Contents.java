@@ -122,7 +122,11 @@ public final class Contents {
             K key = keyOf.apply(context);
             Kept last = kept.get();
             if (last == null || !last.key().equals(key)) {
-                RowSet rows = new RowSet(shape, context.schema().database().name());
+                String database = context.schema().database().name();
+                RowSet rows =
+                        last == null
+                                ? new RowSet(shape, database)
+                                : last.rows().successor(shape, database);
                 content.accept(key, rows);
                 last = new Kept(key, rows);
                 kept.set(last);

@@ -42,47 +42,49 @@ public final class IndexFamily {
     }
 
     public void register(Contents contents) {
-        contents.ofSchema(Schema.PG_CATALOG, "pg_index", this::indexes);
+        contents.ofSchema(
+                Schema.PG_CATALOG,
+                "pg_index",
+                (schema, rows) -> rows.addTables(schema, this::indexes));
         contents.ofSchema(Schema.PG_CATALOG, "pg_constraint", IndexFamily::constraints);
         contents.ofSchema(Schema.PG_CATALOG, "pg_am", (schema, rows) -> accessMethods(rows));
         contents.ofSchema(Schema.PG_CATALOG, "pg_opclass", (schema, rows) -> classes(rows));
         contents.ofSchema(Schema.PG_CATALOG, "pg_opfamily", (schema, rows) -> families(rows));
     }
 
-    private void indexes(Schema schema, RowSet rows) {
-        for (TableDescriptor table : ListedTable.tables(schema)) {
-            for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
-                List<ColumnDescriptor> columns = columns(table, index);
-                List<ColumnDescriptor> all = table.columnsOf(index);
-                rows.row()
-                        .set("indexrelid", index.oid())
-                        .set("indrelid", table.oid())
-                        .set("indnatts", all.size())
-                        .set("indnkeyatts", columns.size())
-                        .set("indisunique", index.isDistinct())
-                        .set("indisprimary", index.primary())
-                        .set("indimmediate", !index.deferral().isDeferrable())
-                        .set("indisvalid", index.isValid())
-                        .set("indisready", index.state() != IndexDescriptor.State.DELETE_ONLY)
-                        .set("indislive", true)
-                        .set(
-                                "indkey",
-                                vector(
-                                        SqlType.INT2,
-                                        all,
-                                        column -> column.isHidden() ? 0 : column.id()))
-                        .set("indexprs", expressions(columns))
-                        .set("indpred", predicate(table, index))
-                        .set("indcollation", vector(SqlType.OID, columns, this::collation))
-                        .set("indclass", vector(SqlType.OID, columns, this::operatorClass))
-                        .set(
-                                "indoption",
-                                SqlArray.vector(
-                                        SqlType.INT2,
-                                        index.orders().stream()
-                                                .map(order -> (long) order.options())
-                                                .toArray()));
-            }
+    private void indexes(Schema schema, ListedTable listed, RowSet rows) {
+        TableDescriptor table = listed.table();
+        for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
+            List<ColumnDescriptor> columns = columns(table, index);
+            List<ColumnDescriptor> all = table.columnsOf(index);
+            rows.row()
+                    .set("indexrelid", index.oid())
+                    .set("indrelid", table.oid())
+                    .set("indnatts", all.size())
+                    .set("indnkeyatts", columns.size())
+                    .set("indisunique", index.isDistinct())
+                    .set("indisprimary", index.primary())
+                    .set("indimmediate", !index.deferral().isDeferrable())
+                    .set("indisvalid", index.isValid())
+                    .set("indisready", index.state() != IndexDescriptor.State.DELETE_ONLY)
+                    .set("indislive", true)
+                    .set(
+                            "indkey",
+                            vector(
+                                    SqlType.INT2,
+                                    all,
+                                    column -> column.isHidden() ? 0 : column.id()))
+                    .set("indexprs", expressions(columns))
+                    .set("indpred", predicate(table, index))
+                    .set("indcollation", vector(SqlType.OID, columns, this::collation))
+                    .set("indclass", vector(SqlType.OID, columns, this::operatorClass))
+                    .set(
+                            "indoption",
+                            SqlArray.vector(
+                                    SqlType.INT2,
+                                    index.orders().stream()
+                                            .map(order -> (long) order.options())
+                                            .toArray()));
         }
     }
 
@@ -173,28 +175,30 @@ public final class IndexFamily {
                 }
             }
         }
-        for (ListedTable listed : ListedTable.all(schema)) {
-            TableDescriptor table = listed.table();
-            for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
-                String name = constraintName(index);
-                if (name != null) {
-                    constraint(schema, rows, listed, index.oid(), name, index.primary() ? "p" : "u")
-                            .set("conindid", index.oid())
-                            .set("condeferrable", index.deferral().isDeferrable())
-                            .set("condeferred", index.deferral() == Deferral.INITIALLY_DEFERRED)
-                            .set("conkey", numbers(columns(table, index)))
-                            .set("connoinherit", true);
-                }
+        rows.addTables(schema, IndexFamily::tableConstraints);
+    }
+
+    private static void tableConstraints(Schema schema, ListedTable listed, RowSet rows) {
+        TableDescriptor table = listed.table();
+        for (IndexDescriptor index : ClassFamily.visibleIndexes(table)) {
+            String name = constraintName(index);
+            if (name != null) {
+                constraint(schema, rows, listed, index.oid(), name, index.primary() ? "p" : "u")
+                        .set("conindid", index.oid())
+                        .set("condeferrable", index.deferral().isDeferrable())
+                        .set("condeferred", index.deferral() == Deferral.INITIALLY_DEFERRED)
+                        .set("conkey", numbers(columns(table, index)))
+                        .set("connoinherit", true);
             }
-            for (CheckDescriptor check : table.checks()) {
-                constraint(schema, rows, listed, check.oid(), check.name(), "c")
-                        .set("conkey", numbers(mentioned(table, check)))
-                        .set("convalidated", check.validated())
-                        .set("conbin", check.expressionSql());
-            }
-            for (ForeignKeyDescriptor key : table.foreignKeys()) {
-                foreignKey(schema, rows, listed, key);
-            }
+        }
+        for (CheckDescriptor check : table.checks()) {
+            constraint(schema, rows, listed, check.oid(), check.name(), "c")
+                    .set("conkey", numbers(mentioned(table, check)))
+                    .set("convalidated", check.validated())
+                    .set("conbin", check.expressionSql());
+        }
+        for (ForeignKeyDescriptor key : table.foreignKeys()) {
+            foreignKey(schema, rows, listed, key);
         }
     }
 

@@ -2,7 +2,6 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
 import io.quorate.sql.system.view.Resources;
@@ -14,7 +13,6 @@ import io.quorate.sql.type.Types;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// pg_type and the collations that its rows refer to.
@@ -39,25 +37,8 @@ public final class TypeFamily {
         for (SqlType type : Types.all()) {
             type(rows, type, types.of(type));
         }
-        for (TypeDescriptor made :
-                Stream.concat(
-                                schema.types().stream(),
-                                schema.tables().stream().map(TableDescriptor::rowType))
-                        .toList()) {
-            long namespace = Oids.schema(schema, made.schema());
-            TypeTable.Entry entry = types.of(made.type());
-            RowSet.Row row =
-                    type(rows, made.type(), entry)
-                            .set("oid", made.oid())
-                            .set("typname", made.name())
-                            .set("typnamespace", namespace)
-                            .set("typowner", RoleFamily.owner(schema, made.oid()))
-                            .set(
-                                    "typacl",
-                                    schema.type(made.oid()) == null
-                                            ? null
-                                            : RoleFamily.rights(schema, made.oid(), 0))
-                            .set("typarray", made.arrayOid());
+        for (TypeDescriptor made : schema.types()) {
+            RowSet.Row row = userType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {
                 row.set("typtype", "d")
                         .set("typinput", DOMAIN_IN)
@@ -72,18 +53,44 @@ public final class TypeFamily {
                                 "typdefault",
                                 definitions.expression(domain.defaultSql(), null, false));
             }
-            if (made instanceof TypeDescriptor.CompositeType composite) {
-                row.set("typrelid", composite.relationOid());
-            }
-            SqlType array = SqlType.arrayOf(made.type());
-            if (array != null) {
-                type(rows, array, TypeTable.ofArray(made.oid()))
-                        .set("oid", made.arrayOid())
-                        .set("typowner", RoleFamily.owner(schema, made.oid()))
-                        .set("typname", "_" + made.name())
-                        .set("typnamespace", namespace);
-            }
         }
+        rows.addTables(
+                schema,
+                (seen, listed, out) -> {
+                    if (listed.part() == null) {
+                        userType(seen, listed.table().rowType(), out);
+                    }
+                });
+    }
+
+    /// Adds the type and its array type, and returns the row of the first.
+    private RowSet.Row userType(Schema schema, TypeDescriptor made, RowSet rows) {
+        long namespace = Oids.schema(schema, made.schema());
+        TypeTable.Entry entry = types.of(made.type());
+        RowSet.Row row =
+                type(rows, made.type(), entry)
+                        .set("oid", made.oid())
+                        .set("typname", made.name())
+                        .set("typnamespace", namespace)
+                        .set("typowner", RoleFamily.owner(schema, made.oid()))
+                        .set(
+                                "typacl",
+                                schema.type(made.oid()) == null
+                                        ? null
+                                        : RoleFamily.rights(schema, made.oid(), 0))
+                        .set("typarray", made.arrayOid());
+        if (made instanceof TypeDescriptor.CompositeType composite) {
+            row.set("typrelid", composite.relationOid());
+        }
+        SqlType array = SqlType.arrayOf(made.type());
+        if (array != null) {
+            type(rows, array, TypeTable.ofArray(made.oid()))
+                    .set("oid", made.arrayOid())
+                    .set("typowner", RoleFamily.owner(schema, made.oid()))
+                    .set("typname", "_" + made.name())
+                    .set("typnamespace", namespace);
+        }
+        return row;
     }
 
     private static RowSet.Row type(RowSet rows, SqlType type, TypeTable.Entry entry) {

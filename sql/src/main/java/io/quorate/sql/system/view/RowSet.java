@@ -2,11 +2,16 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.ListedTable;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SystemView.SystemColumn;
 import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +25,20 @@ public final class RowSet {
     private final String database;
     private final @Nullable Object[] blank;
     private final List<Row> rows = new ArrayList<>();
-    private boolean isRestricted;
+
+    /// By the oid of the table.
+    private final Map<Long, TableRows> byTable = new HashMap<>();
+
+    /// Those of an earlier state of the relation, until they are taken over.
+    private Map<Long, TableRows> earlier = Map.of();
+
+    /// Adds the rows that describe one table. It reads nothing but its arguments and constants.
+    @FunctionalInterface
+    public interface OfTable {
+        void fill(Schema schema, ListedTable table, RowSet rows);
+    }
+
+    private record TableRows(TableDescriptor table, SchemaReads reads, List<Row> rows) {}
 
     /// @param database the name of the one that the rows describe
     public RowSet(Shape shape, String database) {
@@ -33,20 +51,55 @@ public final class RowSet {
         }
     }
 
+    /// An empty set of the same relation, which takes the rows of unchanged tables from this one.
+    public RowSet successor(Shape shape, String newDatabase) {
+        RowSet next = new RowSet(shape, newDatabase);
+        next.earlier = byTable;
+        return next;
+    }
+
+    /// Adds the rows of every table and partition; once for a relation.
+    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
+    public void addTables(Schema schema, OfTable content) {
+        for (ListedTable listed : ListedTable.all(schema)) {
+            TableDescriptor table = listed.table();
+            TableRows known = earlier.get(table.oid());
+            if (known != null && known.table() == table && known.reads().holdIn(schema)) {
+                rows.addAll(known.rows());
+            } else {
+                int first = rows.size();
+                SchemaReads.Recorded<List<Row>> made =
+                        SchemaReads.record(
+                                schema,
+                                seen -> {
+                                    content.fill(seen, listed, this);
+                                    return List.copyOf(rows.subList(first, rows.size()));
+                                });
+                known = new TableRows(table, made.reads(), made.result());
+            }
+            byTable.put(table.oid(), known);
+        }
+        earlier = Map.of();
+    }
+
     /// Begins a row.
     public Row row() {
-        rows.add(new Row(blank.clone()));
+        rows.add(new Row(positions, database, blank.clone()));
         return rows.getLast();
     }
 
     /// Those that a session may see.
     public List<@Nullable Object[]> rows(SystemContext context) {
-        Principal reader = isRestricted ? Principal.of(context) : null;
+        Principal reader = null;
         List<@Nullable Object[]> visible = new ArrayList<>(rows.size());
         for (Row row : rows) {
-            if (reader == null || row.isVisible == null || row.isVisible.test(reader)) {
-                visible.add(row.values);
+            if (row.isVisible != null) {
+                reader = reader != null ? reader : Principal.of(context);
+                if (!row.isVisible.test(reader)) {
+                    continue;
+                }
             }
+            visible.add(row.values);
         }
         return visible;
     }
@@ -82,19 +135,23 @@ public final class RowSet {
         };
     }
 
-    /// A row being filled.
-    public final class Row {
+    /// A row being filled. It does not refer to its set, which a successor must not keep alive.
+    public static final class Row {
+        private final Map<String, Integer> positions;
+        private final String database;
         private final @Nullable Object[] values;
         private @Nullable Predicate<Principal> isVisible;
 
-        private Row(@Nullable Object[] values) {
+        private Row(Map<String, Integer> positions, String database, @Nullable Object[] values) {
+            this.positions = positions;
+            this.database = database;
             this.values = values;
         }
 
         /// Hides the row from other readers.
         public Row visibleTo(Predicate<Principal> readers) {
             isVisible = readers;
-            isRestricted = true;
+
             return this;
         }
 

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.quorate.common.metrics.Metrics;
+import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
+import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.optimize.Planner;
@@ -38,16 +40,18 @@ final class PlanSpaceTest {
     }
 
     private CompiledPlan plan(String sql, OpenLiterals literals) {
-        BindContext context = new BindContext(schema, PATH, SessionFormat.DEFAULT);
-        return new CompiledPlan(
-                new Planner()
-                        .plan(
+        var bound =
+                SchemaReads.record(
+                        schema,
+                        seen ->
                                 new Binder(Functions.builtin())
                                         .bind(
                                                 Parser.parseScript(sql).getFirst().statement(),
-                                                context,
+                                                new BindContext(seen, PATH, SessionFormat.DEFAULT),
                                                 List.of(),
-                                                literals)));
+                                                literals));
+        return new CompiledPlan(
+                new Planner().plan(bound.result()), RequiredPrivileges.NONE, bound.reads());
     }
 
     private @Nullable Object @Nullable [] literalsOf(String sql) {

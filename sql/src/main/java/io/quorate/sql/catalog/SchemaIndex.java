@@ -1,0 +1,178 @@
+package io.quorate.sql.catalog;
+
+import io.quorate.sql.catalog.map.PersistentTreeMap;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds descriptors by what is not their oid: by name, by the oid of a part, and by the objects that they mention.
+/// Immutable; [SchemaObjects] updates it with each descriptor.
+///
+/// Several descriptors may have entries under one key, even under a name, as they do halfway through an exchange of
+/// names. So the order in which changes are applied does not matter.
+///
+/// @param roles apart from the rest, so that adding the cluster's roles to a database costs nothing
+/// @param partitions by the oid of each partitioned table
+public record SchemaIndex(
+        PersistentTreeMap<Entry, Boolean> entries,
+        PersistentTreeMap<Entry, Boolean> roles,
+        PersistentTreeMap<Long, List<TablePart>> partitions) {
+    static final SchemaIndex EMPTY =
+            new SchemaIndex(
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty(),
+                    PersistentTreeMap.empty());
+
+    enum Kind {
+        NAMESPACE,
+        ROLE,
+        /// Of a table, partition or view.
+        RELATION,
+        INDEX,
+        SEQUENCE,
+        TYPE,
+        CONSTRAINT,
+        /// The oid of a partition, index or constraint, or of the array type or relation of a type.
+        PART,
+        /// An oid that [Mentions] finds.
+        MENTION
+    }
+
+    /// A name or an oid, and the descriptor that has it.
+    ///
+    /// @param owner 0 in a key to look up
+    record Entry(Kind kind, long oid, String schema, String name, long owner)
+            implements Comparable<Entry> {
+        static Entry key(Kind kind, String schema, String name) {
+            return new Entry(kind, 0, schema, name, 0);
+        }
+
+        static Entry key(Kind kind, long oid) {
+            return new Entry(kind, oid, "", "", 0);
+        }
+
+        @Override
+        public int compareTo(Entry other) {
+            int order = compareKeys(other);
+            return order != 0 ? order : Long.compare(owner, other.owner);
+        }
+
+        private int compareKeys(Entry other) {
+            if (kind != other.kind) {
+                return kind.compareTo(other.kind);
+            }
+            if (oid != other.oid) {
+                return Long.compare(oid, other.oid);
+            }
+            int order = name.compareTo(other.name);
+            return order != 0 ? order : schema.compareTo(other.schema);
+        }
+    }
+
+    /// The oids of the descriptors that have a key, in order.
+    List<Long> owners(Entry key) {
+        List<Long> owners = new ArrayList<>(1);
+        for (Entry entry :
+                (key.kind() == Kind.ROLE ? roles : entries)
+                        .keysFrom(key, each -> each.compareKeys(key) == 0)) {
+            owners.add(entry.owner());
+        }
+        return owners;
+    }
+
+    /// @param before the descriptor of that oid so far; null if there is none
+    /// @param after null if it is removed
+    SchemaIndex replace(long oid, @Nullable Object before, @Nullable Object after) {
+        List<TablePart> parts =
+                after instanceof TableDescriptor table ? TablePart.of(table) : List.of();
+        Set<Entry> gone = new Entries(oid).of(before, partitions.getOrDefault(oid, List.of()));
+        boolean isRole = before instanceof RoleDescriptor || after instanceof RoleDescriptor;
+        PersistentTreeMap<Entry, Boolean> changed = isRole ? roles : entries;
+        for (Entry entry : new Entries(oid).of(after, parts)) {
+            if (!gone.remove(entry)) {
+                changed = changed.with(entry, true);
+            }
+        }
+        for (Entry entry : gone) {
+            changed = changed.without(entry);
+        }
+        return new SchemaIndex(
+                isRole ? entries : changed,
+                isRole ? changed : roles,
+                parts.isEmpty() ? partitions.without(oid) : partitions.with(oid, parts));
+    }
+
+    SchemaIndex and(SchemaIndex others) {
+        return new SchemaIndex(
+                entries.and(others.entries),
+                roles.and(others.roles),
+                partitions.and(others.partitions));
+    }
+
+    /// The oids of [Kind#PART] that a descriptor has.
+    static List<Long> partsOf(@Nullable Object descriptor) {
+        List<Long> oids = new ArrayList<>();
+        if (descriptor instanceof TableDescriptor table) {
+            table.indexes().forEach(index -> oids.add(index.oid()));
+            table.checks().forEach(check -> oids.add(check.oid()));
+            table.foreignKeys().forEach(key -> oids.add(key.oid()));
+            TablePart.of(table).forEach(part -> oids.add(part.oid()));
+        } else if (descriptor instanceof TypeDescriptor type) {
+            oids.add(type.arrayOid());
+            switch (type) {
+                case TypeDescriptor.CompositeType composite -> oids.add(composite.relationOid());
+                case TypeDescriptor.DomainType domain ->
+                        domain.checks().forEach(check -> oids.add(check.oid()));
+                case TypeDescriptor.EnumType _ -> {}
+            }
+        }
+        return oids;
+    }
+
+    /// Collects the entries of one descriptor.
+    private record Entries(long owner, Set<Entry> all) {
+        Entries(long owner) {
+            this(owner, new HashSet<>());
+        }
+
+        Set<Entry> of(@Nullable Object descriptor, List<TablePart> parts) {
+            switch (descriptor) {
+                case null -> {}
+                case NamespaceDescriptor namespace -> name(Kind.NAMESPACE, "", namespace.name());
+                case RoleDescriptor role -> name(Kind.ROLE, "", role.name());
+                case TypeDescriptor type -> name(Kind.TYPE, type.schema(), type.name());
+                case SequenceDescriptor sequence ->
+                        name(Kind.SEQUENCE, sequence.schema(), sequence.name());
+                case ViewDescriptor view -> name(Kind.RELATION, view.schema(), view.name());
+                case TableDescriptor table -> names(table);
+                default -> throw new IllegalArgumentException("no descriptor: " + descriptor);
+            }
+            parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));
+            partsOf(descriptor).forEach(oid -> all.add(new Entry(Kind.PART, oid, "", "", owner)));
+            Mentions.of(descriptor)
+                    .forEach(oid -> all.add(new Entry(Kind.MENTION, oid, "", "", owner)));
+            return all;
+        }
+
+        private void names(TableDescriptor table) {
+            name(Kind.RELATION, table.schema(), table.name());
+            for (IndexDescriptor index : table.indexes()) {
+                if (!index.columnIds().isEmpty()) {
+                    name(Kind.INDEX, table.schema(), index.name());
+                }
+                String constraint = index.constraint();
+                if (constraint != null) {
+                    name(Kind.CONSTRAINT, table.schema(), constraint);
+                }
+            }
+            table.checks().forEach(check -> name(Kind.CONSTRAINT, table.schema(), check.name()));
+            table.foreignKeys().forEach(key -> name(Kind.CONSTRAINT, table.schema(), key.name()));
+        }
+
+        private void name(Kind kind, String schema, String name) {
+            all.add(new Entry(kind, 0, schema, name, owner));
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.sql.catalog;
+
+import io.quorate.common.check.Check;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The lookups that some work made in a [Schema], with what each found, be it nothing. In a schema where they all find
+/// the same descriptors, the work would have the same result. Thread-safe.
+///
+/// Every method of [Schema] that reads an object goes through a [Lookup], so work cannot depend on one unnoticed.
+public final class SchemaReads {
+    /// Of work that was not recorded: it holds in no schema.
+    public static final SchemaReads UNKNOWN =
+            new SchemaReads(List.of(new Read(Scope.CATALOG, null)), null);
+
+    private final List<Read> reads;
+
+    /// The identity of the last schema in which they held.
+    private volatile @Nullable Object heldIn;
+
+    /// Gives a descriptor, a list of them, or null.
+    sealed interface Lookup {}
+
+    record ByOid(long oid) implements Lookup {}
+
+    record RightsOf(long oid) implements Lookup {}
+
+    record InIndex(SchemaIndex.Entry key) implements Lookup {}
+
+    enum Scope implements Lookup {
+        /// The database's descriptor and the name of the temporary schema.
+        HEADER,
+        NAMESPACES,
+        /// Everything that the database's sessions see.
+        DATABASE,
+        /// All databases and the version.
+        CATALOG
+    }
+
+    private record Read(Lookup lookup, @Nullable Object found) {}
+
+    /// A result and what it was computed from.
+    public record Recorded<T>(T result, SchemaReads reads) {}
+
+    private SchemaReads(List<Read> reads, @Nullable Object heldIn) {
+        this.reads = reads;
+        this.heldIn = heldIn;
+    }
+
+    /// Runs work on a view of the schema that notes each lookup. The view must not be used afterwards.
+    public static <T> Recorded<T> record(Schema schema, Function<Schema, T> work) {
+        Recorder recorder = new Recorder();
+        recorder.note(Scope.HEADER, schema);
+        T result = work.apply(schema.recordedBy(recorder));
+        recorder.isDone = true;
+        List<Read> reads = List.copyOf(recorder.reads.values());
+        return new Recorded<>(result, new SchemaReads(reads, schema.identity()));
+    }
+
+    /// Whether every lookup finds in this schema what it found then.
+    public boolean holdIn(Schema schema) {
+        if (heldIn == schema.identity()) {
+            return true;
+        }
+        for (Read read : reads) {
+            if (!isSame(read.found(), schema.answer(read.lookup()))) {
+                return false;
+            }
+        }
+        heldIn = schema.identity();
+        return true;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
+    private static boolean isSame(@Nullable Object one, @Nullable Object other) {
+        if (!(one instanceof List<?> some && other instanceof List<?> others)) {
+            return one == other || (one instanceof String && Objects.equals(one, other));
+        }
+        for (int i = 0; i < some.size() && i < others.size(); i++) {
+            if (!isSame(some.get(i), others.get(i))) {
+                return false;
+            }
+        }
+        return some.size() == others.size();
+    }
+
+    /// For one thread.
+    static final class Recorder {
+        private final Map<Lookup, Read> reads = new HashMap<>();
+        private boolean isDone;
+
+        void note(Lookup lookup, Schema schema) {
+            Check.that(!isDone, "a recorded schema does not outlive its work");
+            if (!reads.containsKey(lookup)) {
+                reads.put(lookup, new Read(lookup, schema.answer(lookup)));
+            }
+        }
+    }
+}
