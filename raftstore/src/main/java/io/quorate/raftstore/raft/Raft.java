@@ -141,15 +141,6 @@ public final class Raft {
         invariants.check();
     }
 
-    /// A message to `peer` was lost for sure: stop pipelining to it.
-    public void reportUnreachable(long peer) {
-        @Nullable Progress progress = replica.tracker.of(peer);
-        if (replica.isLeader() && progress != null) {
-            progress.unreachable();
-        }
-        invariants.check();
-    }
-
     /// The content of a snapshot sent to `peer` arrived or failed to. Nothing else is sent to that
     /// peer until this is called or the peer answers: a driver that does not know gives up after a
     /// time-out.

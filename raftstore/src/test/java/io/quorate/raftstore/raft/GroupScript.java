@@ -79,7 +79,6 @@ final class GroupScript implements Script.Handler {
                     propose(raft, d.arguments().size() > 1 ? d.arguments().get(1).key() : "");
             case "propose-conf-change" -> proposeChange(raft, d);
             case "read-index" -> raft.readIndex(d.numbers().get(1));
-            case "report-unreachable" -> raft.reportUnreachable(d.numbers().get(1));
             case "send-snapshot" -> node.sendSnapshot(d.numbers().get(1));
             case "restart" -> node.restart();
             case "compact" -> {

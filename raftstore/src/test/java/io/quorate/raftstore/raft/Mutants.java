@@ -68,7 +68,7 @@ final class Mutants {
                     new Mutant(
                             "the longer log wins, whatever its terms",
                             "Raft paper, figure 8",
-                            "search figure8",
+                            "soup 3 changes",
                             "ReplicaLog.java",
                             "return term > own || (term == own && index >= lastIndex());",
                             "return index >= lastIndex();"),
@@ -163,7 +163,7 @@ final class Mutants {
                     new Mutant(
                             "a heartbeat commits what the follower never acknowledged",
                             "thesis, 3.3",
-                            "search led",
+                            "soup 3 changes",
                             "Replication.java",
                             "Math.min(progress.match(), replica.log.commit())",
                             "replica.log.commit()"),
@@ -232,7 +232,7 @@ final class Mutants {
                     new Mutant(
                             "a snapshot takes back what is committed",
                             "",
-                            "soup 5",
+                            "scenario snapshot_behind_compacted_log_is_ignored",
                             "Following.java",
                             "snapshot.index() <= log.commit()",
                             "false"),
@@ -386,7 +386,7 @@ final class Mutants {
                     new Mutant(
                             "who is refused a vote does not learn that the members changed",
                             "tikv/raft-rs, maybe_commit_by_vote",
-                            "soup 3 changes",
+                            "scenario refused_vote_tells_commit",
                             "Election.java",
                             "if (reply.commit() > 0\n",
                             "if (reply.commit() < 0\n"),

@@ -188,12 +188,10 @@ final class Soup {
         } else if (what < 32) {
             node.raft.forgetLeader();
         } else if (what < 36) {
-            node.raft.reportUnreachable(1 + random.nextInt(nodes.size()));
-        } else if (what < 40) {
             node.raft.reportSnapshot(1 + random.nextInt(nodes.size()), random.nextBoolean());
-        } else if (what < 46) {
+        } else if (what < 42) {
             cutOff.add(node.id);
-        } else if (what < 54) {
+        } else if (what < 50) {
             cutOff.clear();
         }
     }

@@ -11,7 +11,7 @@ import io.quorate.raftstore.raft.progress.Flow.SnapshotTransfer;
 /// ```
 /// probe      acknowledged                   pipeline
 /// probe      rejected                       probe, further back
-/// pipeline   rejected or unreachable        probe at the match index
+/// pipeline   rejected                       probe at the match index
 /// any        snapshot sent                  transfer
 /// transfer   acknowledged within the log    pipeline
 /// transfer   finished                       probe at the snapshot, or at the match index if it failed
@@ -136,13 +136,6 @@ public final class Progress {
             case Probe probe -> flow = new Probe(probe.position(), false);
             case Pipeline pipeline -> pipeline.replied(match);
             case SnapshotTransfer _ -> {}
-        }
-    }
-
-    /// The transport lost a message, so the appends after it will be rejected.
-    public void unreachable() {
-        if (isPipelining()) {
-            probeAt(match, false);
         }
     }
 
