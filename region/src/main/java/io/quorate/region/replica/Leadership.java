@@ -7,21 +7,21 @@ import org.jspecify.annotations.Nullable;
 /// it took a timestamp from the oracle in this very term, for only then it is past every read that an
 /// earlier leader served.
 final class Leadership {
-    private volatile @Nullable Reign current;
+    private volatile @Nullable Term current;
 
-    /// One term of leading.
-    static final class Reign {
-        private final long term;
+    /// A Raft term in which this replica is the leader.
+    static final class Term {
+        private final long number;
         private final HeldLocks held;
         private volatile boolean synced;
 
-        private Reign(long term, HeldLocks held) {
-            this.term = term;
+        private Term(long number, HeldLocks held) {
+            this.number = number;
             this.held = held;
         }
 
-        long term() {
-            return term;
+        long number() {
+            return number;
         }
 
         /// Locks that are gone when it ends.
@@ -38,18 +38,18 @@ final class Leadership {
         }
     }
 
-    @Nullable Reign current() {
+    @Nullable Term current() {
         return current;
     }
 
-    boolean isCurrent(Reign reign) {
-        return current == reign;
+    boolean isCurrent(Term term) {
+        return current == term;
     }
 
-    Reign begin(long term, HeldLocks held) {
-        Reign reign = new Reign(term, held);
-        current = reign;
-        return reign;
+    Term begin(long number, HeldLocks held) {
+        Term term = new Term(number, held);
+        current = term;
+        return term;
     }
 
     void end() {

@@ -479,11 +479,11 @@ final class ReadPipeline {
         if (stale != null) {
             return stale;
         }
-        Leadership.Reign reign = leadership.current();
-        if (reign == null) {
+        Leadership.Term term = leadership.current();
+        if (term == null) {
             return routing.notLeading();
         }
-        if (!reign.isSynced()) {
+        if (!term.isSynced()) {
             return new RegionError.ServerBusy("the new leader has no timestamp yet");
         }
         guard.read(read);
@@ -532,8 +532,8 @@ final class ReadPipeline {
     private List<LockInfo> allLocks(
             EngineSnapshot snapshot, KeyRange range, Predicate<LockRecord> wanted, int limit) {
         List<LockInfo> stored = locks(snapshot, range, wanted, limit);
-        Leadership.Reign reign = leadership.current();
-        List<LockInfo> held = reign == null ? List.of() : reign.held().in(range, wanted);
+        Leadership.Term term = leadership.current();
+        List<LockInfo> held = term == null ? List.of() : term.held().in(range, wanted);
         if (held.isEmpty()) {
             return stored;
         }

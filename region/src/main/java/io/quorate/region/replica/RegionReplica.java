@@ -151,8 +151,8 @@ public final class RegionReplica {
     /// Has the group apply a step of a merge, if it is led from here. True once that is done, even if the step was void.
     public boolean log(RegionEpoch madeFor, MergeStep step, long timeoutNanos) {
         Opened open = opened;
-        Leadership.Reign reign = leadership.current();
-        if (open == null || reign == null) {
+        Leadership.Term term = leadership.current();
+        if (open == null || term == null) {
             return false;
         }
         Deadline deadline = Deadline.in(context.env(), timeoutNanos);
@@ -160,7 +160,7 @@ public final class RegionReplica {
             open.writes.storeLocks(deadline);
         }
         ByteSlice entry = new RegionEntry.Merge(madeFor, step).encode();
-        return open.group.propose(reign.term(), entry).await(context.env(), deadline.leftNanos())
+        return open.group.propose(term.number(), entry).await(context.env(), deadline.leftNanos())
                 instanceof ProposeResult.Applied;
     }
 
@@ -194,12 +194,12 @@ public final class RegionReplica {
     /// Changes who has replicas of the region, if it is led from here.
     public ProposeResult changeMembers(MemberChange change, long timeoutNanos) {
         Opened open = opened;
-        Leadership.Reign reign = leadership.current();
-        if (open == null || reign == null) {
+        Leadership.Term term = leadership.current();
+        if (open == null || term == null) {
             return new ProposeResult.NotLeader(leader());
         }
         ProposeResult result =
-                open.group.changeMembers(reign.term(), change).await(context.env(), timeoutNanos);
+                open.group.changeMembers(term.number(), change).await(context.env(), timeoutNanos);
         return result == null ? new ProposeResult.Undetermined() : result;
     }
 
@@ -429,13 +429,13 @@ public final class RegionReplica {
         if (stale != null) {
             return stale;
         }
-        Leadership.Reign reign = leadership.current();
-        if (reign == null) {
+        Leadership.Term term = leadership.current();
+        if (term == null) {
             return open.routing.notLeading();
         }
         ProposeResult result =
                 open.group
-                        .propose(reign.term(), entry.encode())
+                        .propose(term.number(), entry.encode())
                         .await(context.env(), deadline.leftNanos());
         return switch (result) {
             case null -> new RegionError.Undetermined();
@@ -460,29 +460,29 @@ public final class RegionReplica {
     }
 
     /// Takes a timestamp from the oracle, which lies after every read that any earlier leader served.
-    private void sync(Leadership.Reign reign) {
+    private void sync(Leadership.Term term) {
         Env env = context.env();
-        while (leadership.isCurrent(reign)) {
-            env.tasks().attempt("region-sync", () -> trySync(reign));
-            if (reign.isSynced()) {
+        while (leadership.isCurrent(term)) {
+            env.tasks().attempt("region-sync", () -> trySync(term));
+            if (term.isSynced()) {
                 return;
             }
             env.tasks().sleepNanos(ORACLE_RETRY_NANOS);
         }
     }
 
-    private void trySync(Leadership.Reign reign) {
+    private void trySync(Leadership.Term term) {
         try {
             Timestamp now = context.oracle().next();
             if (context.faults().keeps(RegionFaults.Rule.NEW_LEADER_RAISES_NEWEST_READ)) {
                 guard.read(now);
             }
-            reign.markSynced();
+            term.markSynced();
         } catch (QuorateException e) {
             log.info(
                     "waiting for the oracle region={} term={} why={}",
                     machine.descriptor().id(),
-                    reign.term(),
+                    term.number(),
                     e.message());
         }
     }
@@ -507,9 +507,9 @@ public final class RegionReplica {
             context.metrics().splits().increment();
             load.wasSplit();
             markChanged();
-            Leadership.Reign reign = leadership.current();
-            if (reign != null) {
-                reign.held().keepOnly(machine.descriptor().range());
+            Leadership.Term term = leadership.current();
+            if (term != null) {
+                term.held().keepOnly(machine.descriptor().range());
             }
             Opened open = opened;
             if (open != null) {
@@ -527,9 +527,9 @@ public final class RegionReplica {
             guard.read(
                     context.faults()
                             .raised(newestRead, RegionFaults.Rule.MERGE_RAISES_NEWEST_READ));
-            Leadership.Reign reign = leadership.current();
-            if (reign != null) {
-                reign.held().keepOnly(machine.descriptor().range());
+            Leadership.Term term = leadership.current();
+            if (term != null) {
+                term.held().keepOnly(machine.descriptor().range());
             }
         }
 
@@ -579,13 +579,13 @@ public final class RegionReplica {
             switch (role) {
                 case Role.Leader leader -> {
                     HeldLocks held = new HeldLocks(context.env().clock()::nanos);
-                    Leadership.Reign reign = leadership.begin(leader.term(), held);
+                    Leadership.Term term = leadership.begin(leader.term(), held);
                     context.env()
                             .tasks()
-                            .start("sync-" + machine.descriptor().id(), () -> sync(reign));
+                            .start("sync-" + machine.descriptor().id(), () -> sync(term));
                 }
                 case Role.Follower follower -> {
-                    Leadership.Reign ended = leadership.current();
+                    Leadership.Term ended = leadership.current();
                     leadership.end();
                     if (ended != null && ended.held().keyCount() > 0) {
                         log.warn(

@@ -144,14 +144,14 @@ final class WritePipeline {
     /// Has the log keep the locks that only this leader has, and those that come in the next moments:
     /// somebody else is to lead the region, or a part of it.
     void storeLocks(Deadline deadline) {
-        Leadership.Reign reign = leadership.current();
-        if (reign == null) {
+        Leadership.Term term = leadership.current();
+        if (term == null) {
             return;
         }
-        reign.held().shutFor(SHUT_NANOS);
+        term.held().shutFor(SHUT_NANOS);
         RegionDescriptor region = machine.descriptor();
         RegionHeader header = new RegionHeader(region.id(), region.epoch());
-        List<LockInfo> rest = reign.held().in(KeyRange.ALL, _ -> true);
+        List<LockInfo> rest = term.held().in(KeyRange.ALL, _ -> true);
         while (!rest.isEmpty()) {
             List<ByteSlice> keys =
                     LockPage.of(rest, LOCKS_PER_ENTRY).locks().stream().map(LockInfo::key).toList();
@@ -175,10 +175,10 @@ final class WritePipeline {
         record InLine(KeyError.Locked locked, LockWaiters.Waiter waiter) implements Decision {}
 
         /// Nothing is proposed.
-        record Done(Judged judged, Leadership.Reign reign) implements Decision {}
+        record Done(Judged judged, Leadership.Term term) implements Decision {}
 
         /// The latches are kept until the fate is known.
-        record Proposed(Promise<ProposeResult> fate, Judged judged, Leadership.Reign reign)
+        record Proposed(Promise<ProposeResult> fate, Judged judged, Leadership.Term term)
                 implements Decision {}
     }
 
@@ -257,7 +257,7 @@ final class WritePipeline {
                                 if (fate
                                         instanceof
                                         ProposeResult.Applied(_, _, ApplyResult.Written _)) {
-                                    change(proposed.reign().held(), proposed.judged());
+                                    change(proposed.term().held(), proposed.judged());
                                     deletions.applied(proposed.judged().outcome().writes());
                                 }
                                 finish(latch);
@@ -270,21 +270,21 @@ final class WritePipeline {
         /// What comes of the command, under the latches.
         private Decision decide(Function<Timestamp, WriteCommand> command) {
             // Leadership and borders may have changed while it waited for the latches.
-            Leadership.Reign reign = leadership.current();
+            Leadership.Term term = leadership.current();
             RegionError changed = refusal();
-            if (reign == null || changed != null) {
+            if (term == null || changed != null) {
                 return new Decision.Refused(changed == null ? routing.notLeading() : changed);
             }
-            Judged judged = evaluate(command, reign.held());
+            Judged judged = evaluate(command, term.held());
             RegionReply.Answer reply = judged.outcome().reply();
             if (!judged.outcome().writes().isEmpty() || judged.outcome().files() != null) {
-                return new Decision.Proposed(propose(reign, judged), judged, reign);
+                return new Decision.Proposed(propose(term, judged), judged, term);
             }
-            change(reign.held(), judged);
+            change(term.held(), judged);
             if (waiter != null && reply.error() instanceof KeyError.Locked locked) {
                 return new Decision.InLine(locked, waiters.enlist(locked.lock(), waiter));
             }
-            return new Decision.Done(judged, reign);
+            return new Decision.Done(judged, term);
         }
 
         /// Why the request is not even looked at.
@@ -293,12 +293,12 @@ final class WritePipeline {
             if (stale != null) {
                 return stale;
             }
-            Leadership.Reign reign = leadership.current();
-            if (reign == null) {
+            Leadership.Term term = leadership.current();
+            if (term == null) {
                 return routing.notLeading();
             }
             if (computesCommit
-                    && !reign.isSynced()
+                    && !term.isSynced()
                     && context.faults()
                             .keeps(RegionFaults.Rule.COMPUTED_COMMIT_WAITS_FOR_NEWEST_READ)) {
                 return new RegionError.ServerBusy("the new leader has no timestamp yet");
@@ -363,7 +363,7 @@ final class WritePipeline {
             }
         }
 
-        private Promise<ProposeResult> propose(Leadership.Reign reign, Judged judged) {
+        private Promise<ProposeResult> propose(Leadership.Term term, Judged judged) {
             // Not the current epoch: a split may have been applied since the keys were checked.
             Timestamp opensFor = judged.command().opensFor();
             VersionFiles files = judged.outcome().files();
@@ -388,7 +388,7 @@ final class WritePipeline {
             } else {
                 context.deferred().release();
             }
-            return group.propose(reign.term(), bytes);
+            return group.propose(term.number(), bytes);
         }
 
         private boolean isAwaited() {
@@ -400,7 +400,7 @@ final class WritePipeline {
         /// Who does not hear whether he has a lock gives it back in any case.
         private RegionReply replyTo(Decision.Done done) {
             WriteCommand.Outcome outcome = done.judged().outcome();
-            RegionReply reply = confirmed(outcome.reply(), done.reign());
+            RegionReply reply = confirmed(outcome.reply(), done.term());
             return reply instanceof RegionError.ServerBusy && !outcome.held().isEmpty()
                     ? new RegionError.Undetermined()
                     : reply;
@@ -410,7 +410,7 @@ final class WritePipeline {
         private RegionReply replyTo(Decision.Proposed proposed) {
             Judged judged = proposed.judged();
             if (judged.command().earlyAnswerAsOf() != null) {
-                RegionReply early = confirmed(judged.outcome().reply(), proposed.reign());
+                RegionReply early = confirmed(judged.outcome().reply(), proposed.term());
                 if (early instanceof RegionReply.Answer) {
                     return early;
                 }
@@ -447,7 +447,7 @@ final class WritePipeline {
         }
 
         /// The answer, if this replica led without a break since before it read.
-        private RegionReply confirmed(RegionReply.Answer reply, Leadership.Reign reign) {
+        private RegionReply confirmed(RegionReply.Answer reply, Leadership.Term term) {
             ReadResult result =
                     group.isReadable()
                             ? new ReadResult.Ready(group.status().appliedIndex())
@@ -458,7 +458,7 @@ final class WritePipeline {
                         new RegionError.NotLeader(notLeader.leader());
                 case ReadResult.Ready _ -> {
                     GroupStatus status = group.status();
-                    if (status.term() != reign.term()) {
+                    if (status.term() != term.number()) {
                         yield routing.notLeading();
                     }
                     RegionError stale = routing.staleEpoch(header);
