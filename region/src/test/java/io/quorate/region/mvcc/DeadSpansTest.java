@@ -10,7 +10,6 @@ import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RegionRequest;
-import io.quorate.region.api.RowPrograms;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ColumnCache;
@@ -301,10 +300,10 @@ class DeadSpansTest {
             try (ReplicaCache.Fill look = known.beginFill();
                     DeadSpans.Reader reader = known.dead().register(deadKeys);
                     EngineSnapshot snapshot = engine.snapshot()) {
-                Collecting run = new Collecting();
+                CollectingRun run = new CollectingRun();
                 ReadView view = new ReadView(read, List.of());
                 ProgramFeed.run(reader.over(snapshot), table, 1 << 20, view, run, () -> true, look);
-                return run.rows;
+                return run.rows();
             }
         }
 
@@ -524,56 +523,13 @@ class DeadSpansTest {
                 ReadView view,
                 ReplicaCache.Fill look) {
             RangeScan.Page expected = RangeScan.scan(plain, range, false, 2 * keys, 1 << 30, view);
-            Collecting run = new Collecting();
+            CollectingRun run = new CollectingRun();
             ProgramFeed.Fed fed =
                     ProgramFeed.run(skipping, range, 1 << 20, view, run, () -> true, look);
             assertThat(fed.blocking()).isEqualTo(expected.blocking());
             if (fed.blocking() == null) {
-                assertThat(run.rows).isEqualTo(expected.rows());
+                assertThat(run.rows()).isEqualTo(expected.rows());
             }
-        }
-    }
-
-    private record Rows(List<KeyValue> rows) implements RowPrograms.Memo {
-        @Override
-        public long bytes() {
-            return rows.size();
-        }
-    }
-
-    private static final class Collecting implements RowPrograms.Run {
-        final List<KeyValue> rows = new ArrayList<>();
-        private int memoStart;
-
-        @Override
-        public boolean readsKeys() {
-            return true;
-        }
-
-        @Override
-        public boolean take(ByteSlice key, ByteSlice value) {
-            return rows.add(new KeyValue(key, value));
-        }
-
-        @Override
-        public RowPrograms.Recall recall(RowPrograms.Memo memo) {
-            rows.addAll(((Rows) memo).rows());
-            return RowPrograms.Recall.MORE;
-        }
-
-        @Override
-        public void beginMemo() {
-            memoStart = rows.size();
-        }
-
-        @Override
-        public RowPrograms.Memo memo(RowPrograms.@Nullable Memo earlier) {
-            return new Rows(List.copyOf(rows.subList(memoStart, rows.size())));
-        }
-
-        @Override
-        public ByteSlice result() {
-            return ByteSlice.EMPTY;
         }
     }
 }

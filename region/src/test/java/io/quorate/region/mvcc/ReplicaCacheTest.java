@@ -7,7 +7,7 @@ import io.quorate.region.api.EngineBatch;
 import io.quorate.region.api.EngineSnapshot;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockKind;
-import io.quorate.region.api.RowPrograms;
+import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.StorageEngine;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.region.cache.ColumnCache;
@@ -24,79 +24,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Whoever recalls rows gets those that he would have read.
+/// A scan gets the same rows from the column cache as from the engine.
 class ReplicaCacheTest {
     private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 4;
     private static final int STEPS = 300;
     private static final int KEYS = 3_000;
     private static final int KEYS_MIN = 100;
 
-    /// Remembers the rows themselves.
-    private record Rows(List<String> rows) implements RowPrograms.Memo {
-        @Override
-        public long bytes() {
-            return 10L * rows.size();
-        }
-    }
-
-    private static final class ListRun implements RowPrograms.Run {
-        private final List<String> rows = new ArrayList<>();
-        private int memoStart;
-        private int recalled;
-
-        @Override
-        public boolean readsKeys() {
-            return true;
-        }
-
-        @Override
-        public boolean take(ByteSlice key, ByteSlice value) {
-            rows.add(key.toUtf8() + "=" + value.toUtf8());
-            return true;
-        }
-
-        @Override
-        public RowPrograms.Recall recall(RowPrograms.Memo memo) {
-            rows.addAll(((Rows) memo).rows());
-            recalled++;
-            return RowPrograms.Recall.MORE;
-        }
-
-        @Override
-        public void beginMemo() {
-            memoStart = rows.size();
-        }
-
-        @Override
-        public RowPrograms.Memo memo(RowPrograms.@Nullable Memo earlier) {
-            return new Rows(List.copyOf(rows.subList(memoStart, rows.size())));
-        }
-
-        @Override
-        public ByteSlice result() {
-            return ByteSlice.EMPTY;
-        }
-    }
-
     /// One region whose writes and reads are done in steps that mix.
     private static final class World {
         private final StorageEngine engine = new MemoryEngine(new MemoryStorage());
         private final Ticks clock = new Ticks();
-        private final ReplicaCache known;
+        private final ReplicaCache cache;
         private final Random random;
         private long time = 10;
 
         /// What was announced and has not ended.
         private Collection<ByteSlice> writing = List.of();
 
-        private int recalled;
+        private int cacheHits;
 
         World(long seed) {
             random = new Random(seed);
-            known =
+            cache =
                     new ReplicaCache(
                             new ColumnCache(clock, random.nextInt(40_000), KEYS_MIN),
                             new RowCache(0));
@@ -141,7 +93,7 @@ class ReplicaCacheTest {
                 case 1 -> lock();
                 case 2 -> {
                     if (random.nextInt(10) == 0) {
-                        known.invalidateAll();
+                        cache.invalidateAll();
                     }
                 }
                 default -> read();
@@ -160,7 +112,7 @@ class ReplicaCacheTest {
         private void announce() {
             List<ByteSlice> keys = keys();
             writing = keys;
-            known.beginWrite(() -> keys);
+            cache.beginWrite(() -> keys);
         }
 
         /// What was announced. Seen by whoever looks between this and the end, too.
@@ -174,7 +126,7 @@ class ReplicaCacheTest {
             if (random.nextBoolean()) {
                 read();
             }
-            known.endWrite(Map::of);
+            cache.endWrite(Map::of);
             writing = List.of();
         }
 
@@ -184,7 +136,7 @@ class ReplicaCacheTest {
                 return;
             }
             ByteSlice key = key(random.nextInt(KEYS));
-            known.beginWrite(() -> List.of(key));
+            cache.beginWrite(() -> List.of(key));
             EngineBatch batch = new EngineBatch();
             if (random.nextBoolean()) {
                 LockRecord lock =
@@ -201,7 +153,7 @@ class ReplicaCacheTest {
                 batch.delete(Family.LOCK, key);
             }
             engine.write(batch);
-            known.endWrite(Map::of);
+            cache.endWrite(Map::of);
         }
 
         /// Also at earlier times, and while something is written between the steps.
@@ -210,28 +162,28 @@ class ReplicaCacheTest {
             int first = random.nextInt(3) == 0 ? random.nextInt(KEYS) : 0;
             int last = random.nextInt(3) == 0 ? first + random.nextInt(KEYS) : KEYS;
             KeyRange range = new KeyRange(key(first), last < KEYS ? key(last) : null);
-            List<String> expected =
+            List<KeyValue> expected =
                     read(
                             new ReplicaCache(new ColumnCache(clock, 0, KEYS_MIN), new RowCache(0)),
                             range,
                             at,
                             0);
-            List<String> found = read(known, range, at, random.nextInt(3));
+            List<KeyValue> found = read(cache, range, at, random.nextInt(3));
             if (!found.equals(expected)) {
                 assertThat(different(found, expected)).isEqualTo(different(expected, found));
             }
         }
 
         /// What of some rows the others lack.
-        private static List<String> different(List<String> rows, List<String> others) {
-            List<String> left = new ArrayList<>(rows);
+        private static List<KeyValue> different(List<KeyValue> rows, List<KeyValue> others) {
+            List<KeyValue> left = new ArrayList<>(rows);
             left.removeAll(new HashSet<>(others));
             return left;
         }
 
-        private List<String> read(
+        private List<KeyValue> read(
                 ReplicaCache rows, KeyRange range, Timestamp at, int disturbance) {
-            ListRun run = new ListRun();
+            CollectingRun run = new CollectingRun();
             ByteSlice from = range.start();
             while (from != null) {
                 try (ReplicaCache.Fill look = rows.beginFill();
@@ -256,8 +208,8 @@ class ReplicaCacheTest {
                     from = fed.resumeAt();
                 }
             }
-            recalled += run.recalled;
-            return run.rows;
+            cacheHits += run.cacheHits();
+            return run.rows();
         }
     }
 
@@ -285,7 +237,7 @@ class ReplicaCacheTest {
                     new WriteRecord(WriteRecord.Kind.PUT, new Timestamp(1), false, value).encode());
         }
         engine.write(batch);
-        ListRun run = new ListRun();
+        CollectingRun run = new CollectingRun();
         try (ReplicaCache.Fill look =
                         new ReplicaCache(new ColumnCache(new Ticks(), 0, 0), new RowCache(0))
                                 .beginFill();
@@ -299,14 +251,14 @@ class ReplicaCacheTest {
                             run,
                             hasTime,
                             look);
-            assertThat(fed.resumeAt() == null).isEqualTo(run.rows.size() == KEYS);
+            assertThat(fed.resumeAt() == null).isEqualTo(run.rows().size() == KEYS);
         }
-        return run.rows.size();
+        return run.rows().size();
     }
 
     @Test
-    void whatIsRecalledIsWhatWouldBeRead() {
-        int recalled = 0;
+    void cachedRowsEqualStoredRows() {
+        int cacheHits = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             World world = new World(seed);
             for (int step = 0; step < STEPS; step++) {
@@ -316,8 +268,8 @@ class ReplicaCacheTest {
                     throw new AssertionError("seed " + seed + ", step " + step, wrong);
                 }
             }
-            recalled += world.recalled;
+            cacheHits += world.cacheHits;
         }
-        assertThat(recalled).isGreaterThan(SEEDS);
+        assertThat(cacheHits).isGreaterThan(SEEDS);
     }
 }
