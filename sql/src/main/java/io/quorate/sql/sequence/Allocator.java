@@ -22,6 +22,9 @@ final class Allocator {
     private static final int AHEAD_MIN = 32;
     private static final int AHEAD_MAX = 8_192;
 
+    /// A request for many values logs for this many like it, or else each would wait for a Raft round of its own.
+    private static final int BATCHES_AHEAD = 8;
+
     /// A node takes the sequence over once it has made this many more requests than the owner.
     private static final int HANDOVER_LEAD = 128;
 
@@ -85,7 +88,8 @@ final class Allocator {
         long now = env.clock().nanos();
         if (range.count() > logged || !progression.equals(loggedBy)) {
             ahead = now - loggedNanos < BUSY_NANOS ? Math.min(2 * ahead, AHEAD_MAX) : AHEAD_MIN;
-            if (!log(progression, Math.max(ahead, range.count()))) {
+            long batches = BATCHES_AHEAD * Math.min(range.count(), AHEAD_MAX / BATCHES_AHEAD);
+            if (!log(progression, Math.max(Math.max(ahead, batches), range.count()))) {
                 return null;
             }
         } else if (now - confirmedNanos > LEASE_NANOS) {

@@ -51,6 +51,14 @@ class SequencesTest {
     }
 
     @Test
+    void aBatchLogsAheadForTheNextBatches() {
+        a.run("CREATE SEQUENCE s; CREATE TABLE t (id bigint DEFAULT nextval('s'), n int)");
+        a.run("INSERT INTO t (n) SELECT i FROM generate_series(1, 50) i");
+        cluster.machine(1).pause();
+        assertThat(Long.parseLong(b.query(NEXT))).as("after what was logged").isBetween(300L, 450L);
+    }
+
+    @Test
     void aPausedOwnerDoesNotServeItsOldValues() {
         a.run("CREATE SEQUENCE s; " + NEXT);
         cluster.machine(1).pause();
