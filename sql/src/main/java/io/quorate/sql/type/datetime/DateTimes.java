@@ -4,8 +4,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.type.TypeErrors;
 import io.quorate.sql.type.zone.Zone;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
 
 /// The calendar behind date, time and timestamp: the proleptic Gregorian one, days and microseconds
 /// counted from 2000-01-01.
@@ -155,11 +153,6 @@ public final class DateTimes {
 
     static long unixSeconds(long micros) {
         return Math.floorDiv(micros, MICROS_PER_SECOND) + EPOCH_SECONDS;
-    }
-
-    public static LocalDateTime toLocalDateTime(long micros) {
-        return LocalDateTime.of(
-                toLocalDate(dayOf(micros)), LocalTime.ofNanoOfDay(microsOfDay(micros) * 1000));
     }
 
     /// Microseconds rounded to a number of digits after the second, half away from zero.

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Which rows belong to nobody.
-class GraveyardTest {
+class DeadStoragesTest {
     private final LoneNode node = new LoneNode();
     private final QuorateSql engine = node.engine();
     private final Graveyard graveyard = engine.graveyard();
