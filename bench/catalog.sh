@@ -22,7 +22,7 @@ timed() {
 # Runs the input, and prints the seconds that it took.
 stopwatch() { # label database
   local TIMEFORMAT
-  TIMEFORMAT="$(printf '%-40s' "$1") %6.1R s"
+  TIMEFORMAT="$(printf '%-40s' "$1") %1R s"
   { time run "$2" 2>&3; } 3>&2 2>&1
 }
 
