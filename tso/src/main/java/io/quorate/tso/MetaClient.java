@@ -1,6 +1,7 @@
 package io.quorate.tso;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.tso.api.ClusterMeta;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
 final class MetaClient implements ClusterMeta, ClusterClock {
+    private static final int TRANSFER_CLUSTER_VERSION = 3;
+
+    private final Env env;
     private final NodeId node;
     private final NodeDirectory directory;
     private final ClusterNodes membership;
@@ -26,14 +30,15 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     private final PeerClocks clocks;
 
     MetaClient(
-            NodeId node,
+            Env env,
             NodeDirectory directory,
             ClusterNodes membership,
             OracleChannel channel,
             LockAuthority lockAuthority,
             PeerClocks clocks) {
         this.clocks = clocks;
-        this.node = node;
+        this.env = env;
+        this.node = env.node();
         this.directory = directory;
         this.membership = membership;
         this.channel = channel;
@@ -77,6 +82,18 @@ final class MetaClient implements ClusterMeta, ClusterClock {
         if (!(reply instanceof TsoReply.Released)) {
             throw unexpected(reply);
         }
+    }
+
+    @Override
+    public boolean transferSchemaLeases(long version) {
+        if (env.clusterVersion() < TRANSFER_CLUSTER_VERSION) {
+            return ClusterMeta.super.transferSchemaLeases(version);
+        }
+        TsoReply reply = channel.ask(new TsoRequest.TransferSchemaLeases(node, version));
+        if (reply instanceof TsoReply.OldLeases(List<OldLease> leases)) {
+            return leases.isEmpty();
+        }
+        throw unexpected(reply);
     }
 
     @Override

@@ -109,6 +109,8 @@ final class OracleLeader {
             }
             case TsoRequest.ReleaseSchemaLeases(NodeId node, long belowVersion) ->
                     agree(new MetaCommand.ReleaseLeases(node, belowVersion));
+            case TsoRequest.TransferSchemaLeases(NodeId node, long version) ->
+                    agree(new MetaCommand.TransferLeases(node, version));
             case TsoRequest.ChangeNodes(NodeChange change) ->
                     agree(new MetaCommand.ChangeNodes(change));
             case TsoRequest.ReadMap() ->

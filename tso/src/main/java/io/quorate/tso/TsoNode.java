@@ -45,7 +45,7 @@ public final class TsoNode {
         registry = new NodeRegistry(env, store, directory, channel);
         meta =
                 new MetaClient(
-                        env.node(),
+                        env,
                         directory,
                         registry,
                         channel,

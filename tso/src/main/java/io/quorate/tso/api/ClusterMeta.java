@@ -26,6 +26,14 @@ public interface ClusterMeta {
     /// This node uses no version below `version` any more.
     void releaseSchemaLeasesBelow(long version);
 
+    /// Replaces this node's leases below `version`, which is committed, by one on `version` that ends no earlier. True if it
+    /// is then known that no node has, or ever gets again, a lease below `version`.
+    default boolean transferSchemaLeases(long version) {
+        renewSchemaLease(version);
+        releaseSchemaLeasesBelow(version);
+        return false;
+    }
+
     /// The members of the cluster, as far as this node has heard. They change while it runs.
     List<NodeId> nodes();
 

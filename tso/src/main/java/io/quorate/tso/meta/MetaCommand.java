@@ -29,6 +29,10 @@ public sealed interface MetaCommand {
     /// Answered by [MetaResult.Released].
     record ReleaseLeases(NodeId node, long belowVersion) implements MetaCommand {}
 
+    /// Moves a node's leases below `version` to it, and forbids new ones below. Answered by [MetaResult.OldLeases]. Cluster
+    /// version 3.
+    record TransferLeases(NodeId node, long version) implements MetaCommand {}
+
     /// Answered by [MetaResult.NodesChanged].
     record ChangeNodes(NodeChange change) implements MetaCommand {}
 

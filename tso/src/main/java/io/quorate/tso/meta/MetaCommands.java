@@ -55,6 +55,11 @@ public final class MetaCommands {
                 out.putVarInt(node.value());
                 out.putVarLong(belowVersion);
             }
+            case MetaCommand.TransferLeases(NodeId node, long version) -> {
+                out.putByte(22);
+                out.putVarInt(node.value());
+                out.putVarLong(version);
+            }
             case MetaCommand.ChangeNodes(NodeChange change) -> {
                 out.putByte(6);
                 change.write(out);
@@ -98,6 +103,9 @@ public final class MetaCommands {
                                     in.getVarLong(),
                                     new ClockHistory.Sample(
                                             in.getVarLong(), in.getLong(), in.getBoolean()));
+                    case 22 ->
+                            new MetaCommand.TransferLeases(
+                                    new NodeId(in.getVarInt()), in.getVarLong());
                     default -> throw new CorruptBytes("no entry of the oracle has kind " + kind);
                 };
         in.expectEnd();

@@ -79,6 +79,11 @@ final class MetaState {
                 release(node, belowVersion);
                 yield new MetaResult.Released();
             }
+            case MetaCommand.TransferLeases(NodeId node, long version) -> {
+                minimumVersion = Math.max(minimumVersion, version);
+                transfer(node, version);
+                yield new MetaResult.OldLeases(leasesBelow(version));
+            }
             case MetaCommand.ChangeNodes(NodeChange change) -> {
                 NodeOutcome outcome = NodeRules.apply(map, change);
                 if (outcome instanceof NodeOutcome.Done done) {
@@ -102,6 +107,13 @@ final class MetaState {
                 leases.computeIfAbsent(grant.node(), _ -> new TreeMap<>())
                         .merge(grant.version(), grant.until(), Timestamp::max);
         return new MetaResult.LeaseGranted(grant.version(), until);
+    }
+
+    private void transfer(NodeId node, long version) {
+        SortedMap<Long, Timestamp> held = leases.get(node);
+        while (held != null && held.firstKey() < version) {
+            held.merge(version, held.pollFirstEntry().getValue(), Timestamp::max);
+        }
     }
 
     private void release(NodeId node, long belowVersion) {

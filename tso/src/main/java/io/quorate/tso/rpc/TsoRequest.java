@@ -22,6 +22,9 @@ public sealed interface TsoRequest {
     /// Answered by [TsoReply.Released].
     record ReleaseSchemaLeases(NodeId node, long belowVersion) implements TsoRequest {}
 
+    /// Answered by [TsoReply.OldLeases]. Cluster version 3.
+    record TransferSchemaLeases(NodeId node, long version) implements TsoRequest {}
+
     /// Answered by [TsoReply.NodesChanged].
     record ChangeNodes(NodeChange change) implements TsoRequest {}
 

@@ -60,6 +60,11 @@ public final class TsoService {
                 }
                 case TsoRequest.ReadMap() -> out.putByte(7);
                 case TsoRequest.ReadClockHistory() -> out.putByte(20);
+                case TsoRequest.TransferSchemaLeases(NodeId node, long version) -> {
+                    out.putByte(22);
+                    out.putVarInt(node.value());
+                    out.putVarLong(version);
+                }
             }
         }
 
@@ -76,6 +81,7 @@ public final class TsoService {
                 case 6 -> new TsoRequest.ChangeNodes(NodeChange.read(in));
                 case 7 -> new TsoRequest.ReadMap();
                 case 20 -> new TsoRequest.ReadClockHistory();
+                case 22 -> new TsoRequest.TransferSchemaLeases(readNode(in), in.getVarLong());
                 default -> throw new CorruptBytes("no request to the oracle has kind " + kind);
             };
         }

@@ -25,7 +25,8 @@ class TsoServiceTest {
                         new TsoRequest.AllocateIds(1),
                         new TsoRequest.RenewSchemaLease(NODE, 77),
                         new TsoRequest.RaiseMinimumSchemaVersion(78),
-                        new TsoRequest.ReleaseSchemaLeases(NODE, 79));
+                        new TsoRequest.ReleaseSchemaLeases(NODE, 79),
+                        new TsoRequest.TransferSchemaLeases(NODE, 80));
         all.forEach(request -> assertSame(TsoService.service().requests(), request));
     }
 

@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's current catalog and its leases on schema versions. An old lease is released at once,
-/// unless a commit is in flight under it that the new version would refuse. No lock is held during a
-/// call to another node.
+/// This node's current catalog and its leases on schema versions. No lock is held during a call to another node.
+///
+/// A lease on a version keeps the second version after it from being committed, so it also covers every later version.
+/// A new catalog is therefore leased as soon as it is installed. The old lease is then transferred to it, unless a commit
+/// is in flight under the old one that the new version would refuse.
 public final class SchemaLeases {
     private static final Logger log = LoggerFactory.getLogger(SchemaLeases.class);
 
@@ -39,6 +41,10 @@ public final class SchemaLeases {
     private final TreeMap<Long, Timestamp> leases = new TreeMap<>(); // guarded by lock
     private final Map<SchemaPin, Commit> commits = new LinkedHashMap<>(); // guarded by lock
     private volatile @Nullable Catalog current;
+
+    /// No node has, nor ever gets again, a lease on a version below this one.
+    private volatile long everyoneAt;
+
     private volatile Renewal newest = new Renewal(-1, Timestamp.ZERO, 0);
 
     /// By the boot clock, when a timestamp was asked for that is not after the last one seen.
@@ -60,9 +66,10 @@ public final class SchemaLeases {
         return current;
     }
 
-    /// Makes a committed catalog the current one; false if it is not newer.
+    /// Makes a committed catalog the current one; false if it is not newer. [#transferOld] has to follow.
     public boolean install(Catalog committed) {
-        return update(() -> {
+        lock.lock();
+        try {
             Catalog known = current;
             if (known != null && known.version() >= committed.version()) {
                 return false;
@@ -70,7 +77,23 @@ public final class SchemaLeases {
             current = committed;
             moveCommits();
             return true;
-        });
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Gives up the leases on older versions that no commit needs.
+    public void transferOld() {
+        update(() -> true);
+    }
+
+    /// Whether it is known that no node has, nor ever gets again, a lease below the version.
+    public boolean isEveryoneAt(long version) {
+        return version <= everyoneAt;
+    }
+
+    public void noteEveryoneAt(long version) {
+        everyoneAt = version;
     }
 
     /// False if the version is too old to be leased.
@@ -94,7 +117,10 @@ public final class SchemaLeases {
     /// No later schema change can have returned to its client then.
     public boolean isLeased(Catalog catalog) {
         Renewal renewal = newest;
-        return renewal.version() == catalog.version()
+        Catalog now = current;
+        return now != null
+                && now.version() == catalog.version()
+                && renewal.version() <= catalog.version()
                 && !oracle.lastSeen().isAfter(renewal.until())
                 && env.clock().nanos() - renewal.askedNanos() < TRUSTED_NANOS;
     }
@@ -146,9 +172,14 @@ public final class SchemaLeases {
         return Check.present(current, "a catalog is loaded before anything is written");
     }
 
-    /// Puts commits under the current version's lease, where it accepts them and lasts long enough.
+    /// Extends the current version's lease by the older ones, and puts commits under it where it accepts them.
     private void moveCommits() {
         Catalog now = current;
+        if (now != null) {
+            leases.headMap(now.version()).values().stream()
+                    .reduce(Timestamp::max)
+                    .ifPresent(older -> leases.merge(now.version(), older, Timestamp::max));
+        }
         Timestamp until = now == null ? null : leases.get(now.version());
         if (now != null && until != null) {
             commits.replaceAll((pin, commit) ->
@@ -160,7 +191,7 @@ public final class SchemaLeases {
         }
     }
 
-    /// Changes the state under the lock, then releases the leases that are no longer needed.
+    /// Changes the state under the lock, then transfers the leases that are no longer needed.
     private <T> T update(Supplier<T> change) {
         T result;
         long release;
@@ -172,7 +203,7 @@ public final class SchemaLeases {
             lock.unlock();
         }
         if (release > 0) {
-            releaseBelow(release);
+            transferTo(release);
         }
         return result;
     }
@@ -195,10 +226,16 @@ public final class SchemaLeases {
     }
 
     /// Runs after commits, which must not be reported as failed because of it.
-    private void releaseBelow(long version) {
+    private void transferTo(long version) {
         try {
             Cancellation.seeThrough(
-                    env, "release-leases", () -> meta.releaseSchemaLeasesBelow(version));
+                    env,
+                    "transfer-leases",
+                    () -> {
+                        if (meta.transferSchemaLeases(version)) {
+                            noteEveryoneAt(version);
+                        }
+                    });
         } catch (QuorateException unreachable) {
             log.info(
                     "schema leases are left to expire below={} reason=\"{}\"",

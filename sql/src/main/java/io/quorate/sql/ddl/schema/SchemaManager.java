@@ -61,9 +61,6 @@ public final class SchemaManager {
     private final SchemaLeases leases;
     private final Supplier<SessionLocks> backgroundLocks;
 
-    /// No node has, nor ever gets again, a lease on a version below this one.
-    private volatile long everyoneAt;
-
     /// Of a recent catalog; others are measured from it.
     private volatile CatalogSize size = CatalogSize.NONE;
 
@@ -185,9 +182,9 @@ public final class SchemaManager {
     /// Waits until no node holds a lease below `version`, which this node or another has committed.
     /// Nodes that do not answer lose their lease by time.
     void awaitEveryoneAt(long version, long timeoutNanos) {
-        if (version > everyoneAt) {
+        if (!leases.isEveryoneAt(version)) {
             awaitLeasesBelow(version, timeoutNanos);
-            everyoneAt = version;
+            leases.noteEveryoneAt(version);
         }
     }
 
@@ -247,8 +244,10 @@ public final class SchemaManager {
         }
     }
 
-    /// Installs and leases a version that was just committed here, and tells the other nodes.
+    /// Installs a version that was just committed here, and tells the other nodes. This node transfers its lease last, so
+    /// that the oracle's answer can tell that everyone has.
     void spread(Catalog committed) {
+        install(committed);
         List<Promise<Boolean>> answers = new ArrayList<>();
         for (NodeId node : meta.nodes()) {
             if (!node.equals(env.node())) {
@@ -264,10 +263,13 @@ public final class SchemaManager {
                                 });
             }
         }
-        leases.renew(committed.version());
-        install(committed);
         long deadline = env.clock().nanos() + NOTIFY_NANOS;
-        answers.forEach(answer -> answer.await(env, Math.max(0, deadline - env.clock().nanos())));
+        try {
+            answers.forEach(
+                    answer -> answer.await(env, Math.max(0, deadline - env.clock().nanos())));
+        } finally {
+            leases.transferOld();
+        }
     }
 
     /// Whether this node has `version` or a later one, after loading it if necessary.
@@ -325,8 +327,11 @@ public final class SchemaManager {
     private void adopt(Catalog committed) {
         Catalog known = leases.current();
         if (known == null || committed.version() > known.version()) {
-            leases.renew(committed.version());
+            if (known == null || !leases.isLeased(known)) {
+                leases.renew(committed.version());
+            }
             install(committed);
+            leases.transferOld();
         }
     }
 
@@ -346,8 +351,11 @@ public final class SchemaManager {
 
     private void renewOrReload() {
         try {
-            leases.renew(catalog().version());
-            reload();
+            boolean isRenewed = leases.renew(catalog().version());
+            Catalog newest = reload();
+            if (!isRenewed) {
+                leases.renew(newest.version());
+            }
         } catch (QuorateException notNow) {
             log.debug("schema lease not renewed reason=\"{}\"", notNow.message());
         }
