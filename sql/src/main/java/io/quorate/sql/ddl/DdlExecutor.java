@@ -26,6 +26,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
 import io.quorate.sql.ddl.table.OnlyClause;
@@ -126,8 +127,9 @@ public final class DdlExecutor {
             partitions.create(statement, schemaName, session);
             return null;
         }
+        IdBlock ids = new IdBlock(meta, TableBuilder.idsOf(statement.elements()));
         TableBuilder builder =
-                new TableBuilder(session, meta, schema, schemaName, name, meta.allocateIds(1), 1);
+                new TableBuilder(session, ids, schema, schemaName, name, ids.getAsLong(), 1);
         List<LikeClause> copied = new ArrayList<>();
         for (TableStatement.TableElement element : statement.elements()) {
             switch (element) {

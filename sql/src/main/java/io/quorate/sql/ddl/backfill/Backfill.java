@@ -49,6 +49,14 @@ public final class Backfill {
         workspace = session.workspace();
     }
 
+    /// Whether a table that nobody else writes to has a row. Cheaper than planning a query over it.
+    public static boolean hasRows(TableDescriptor table, SchemaTransaction changes) {
+        KeyRange range = Keys.ofIndex(table, table.primary());
+        try (Transaction.RowCursor cursor = changes.transaction().scan(range, false, 1)) {
+            return cursor.next() != null;
+        }
+    }
+
     /// Enters every row of `table` into `index`.
     ///
     /// @param hiddenColumns sets in a row what its indexes are about

@@ -8,6 +8,7 @@ import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.backfill.Backfill;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
@@ -78,7 +79,7 @@ public final class ConstraintChanges {
         TableDescriptor table = TableChanges.current(changes, found);
         List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
         for (ForeignKeyDescriptor key : builder.buildReferences(table, changes.known())) {
-            if (!written.notValid()) {
+            if (!written.notValid() && Backfill.hasRows(table, changes)) {
                 ForeignKeys.validate(key, table, TableChanges.current(changes, target), session);
             }
             keys.add(key.withValidated(!written.notValid()));

@@ -106,10 +106,11 @@ public final class IndexChanges {
         }
         List<ColumnDescriptor> all = new ArrayList<>(table.columns());
         all.addAll(hidden);
+        long oid = meta.allocateIds(2);
         IndexDescriptor index =
                 new IndexDescriptor(
-                                meta.allocateIds(1),
-                                meta.allocateIds(1),
+                                oid,
+                                oid + 1,
                                 1,
                                 name,
                                 statement.unique(),

@@ -23,17 +23,18 @@ import io.quorate.sql.parse.ast.Constraint;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TableStatement.ColumnDefinition;
 import io.quorate.sql.stored.BoundSql;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.value.Datums;
-import io.quorate.tso.api.ClusterMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ public final class TableBuilder {
                     "serial8", SqlType.INT8);
 
     private final DdlSession session;
-    private final ClusterMeta meta;
+    private final LongSupplier newIds;
     private final Schema schema;
     private final String schemaName;
     private final String tableName;
@@ -108,20 +109,48 @@ public final class TableBuilder {
 
     public TableBuilder(
             DdlSession session,
-            ClusterMeta meta,
+            LongSupplier newIds,
             Schema schema,
             String schemaName,
             String tableName,
             long tableOid,
             int nextColumnId) {
         this.session = session;
-        this.meta = meta;
+        this.newIds = newIds;
         this.schema = schema;
         this.schemaName = schemaName;
         this.tableName = tableName;
         this.tableOid = tableOid;
         this.nextColumnId = nextColumnId;
         names = new ObjectNames(schema);
+    }
+
+    /// How many ids a table of these elements takes with its own, unless LIKE adds to them or keys repeat.
+    public static int idsOf(List<TableStatement.TableElement> elements) {
+        int count = 1;
+        for (TableStatement.TableElement element : elements) {
+            if (element instanceof ColumnDefinition column) {
+                count += serialType(column) == null ? 0 : 1;
+                count += (int) column.constraints().stream().filter(TableBuilder::takesId).count();
+            } else if (element instanceof TableStatement.TableConstraint) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private static boolean takesId(Constraint constraint) {
+        return constraint instanceof Constraint.Key
+                || constraint instanceof Constraint.Check
+                || constraint instanceof Constraint.ForeignKey
+                || constraint instanceof Constraint.Identity;
+    }
+
+    /// Null unless the column is a `serial` of some size.
+    private static @Nullable SqlType serialType(ColumnDefinition definition) {
+        return definition.type() == null || definition.type().isArray()
+                ? null
+                : SERIALS.get(definition.type().name().last().toLowerCase(Locale.ROOT));
     }
 
     public void column(ColumnDefinition definition) {
@@ -134,10 +163,10 @@ public final class TableBuilder {
             throw DdlErrors.unsupported("CREATE TABLE OF", definition.position());
         }
         int id = nextColumnId++;
-        SqlType serial = SERIALS.get(definition.type().name().last().toLowerCase(Locale.ROOT));
-        boolean isSerial = serial != null && !definition.type().isArray();
+        SqlType serial = serialType(definition);
+        boolean isSerial = serial != null;
         SqlType type =
-                isSerial && serial != null
+                serial != null
                         ? serial
                         : TypeResolver.resolve(definition.type(), schema, session.searchPath());
         ColumnDescriptor column =
@@ -178,7 +207,7 @@ public final class TableBuilder {
         ColumnDescriptor numbered = column.withId(nextColumnId++);
         String name = names.choose(schemaName, tableName, column.name(), "seq");
         SequenceDescriptor sequence =
-                like.copyFor(meta.allocateIds(1), tableOid, numbered.id())
+                like.copyFor(newIds.getAsLong(), tableOid, numbered.id())
                         .withSchema(schemaName)
                         .withName(name);
         sequences.add(sequence);
@@ -299,7 +328,7 @@ public final class TableBuilder {
             String name = written != null ? written.text() : checkName(check, table);
             built.add(
                     new CheckDescriptor(
-                            meta.allocateIds(1),
+                            newIds.getAsLong(),
                             name,
                             session.definitions().check(check.condition(), table)));
         }
@@ -318,7 +347,7 @@ public final class TableBuilder {
                             reference.columns(),
                             itself,
                             ForeignKeys.referenced(written, itself, schema, session),
-                            meta.allocateIds(1),
+                            newIds.getAsLong(),
                             name != null
                                     ? name.text()
                                     : names.chooseConstraint(
@@ -349,7 +378,7 @@ public final class TableBuilder {
         }
         String name = chosenName(index.columns(), index.included(), "idx");
         return new IndexDescriptor(
-                        meta.allocateIds(1), keyId, name, index.unique(), false, ids, null)
+                        newIds.getAsLong(), keyId, name, index.unique(), false, ids, null)
                 .including(includedIds(index.included(), columns, 0))
                 .withOrders(index.orders());
     }
@@ -381,7 +410,7 @@ public final class TableBuilder {
         } else {
             name = chosenName(key.columns(), key.included(), "key");
         }
-        return new IndexDescriptor(meta.allocateIds(1), keyId, name, true, key.primary(), ids, name)
+        return new IndexDescriptor(newIds.getAsLong(), keyId, name, true, key.primary(), ids, name)
                 .withDeferral(key.deferral())
                 .including(includedIds(key.included(), of, key.position()));
     }
@@ -539,13 +568,7 @@ public final class TableBuilder {
                         : names.take(schemaName, written.last());
         SequenceDescriptor sequence =
                 SequenceBuilder.build(
-                        meta.allocateIds(1),
-                        schemaName,
-                        name,
-                        type,
-                        options,
-                        tableOid,
-                        column.id());
+                        newIds.getAsLong(), schemaName, name, type, options, tableOid, column.id());
         sequences.add(sequence);
         return sequence;
     }

@@ -412,7 +412,7 @@ public final class TableChanges {
             SchemaTransaction changes, TableDescriptor table, DdlSession session) {
         return new TableBuilder(
                 session,
-                meta,
+                new IdBlock(meta, 1),
                 changes.known(),
                 table.schema(),
                 table.name(),
