@@ -7,6 +7,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.raftstore.api.MemberChange;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
@@ -16,12 +17,16 @@ import io.quorate.region.codec.CloseRequest.Cursor;
 import io.quorate.region.codec.CloseRequest.Reply;
 import io.quorate.region.route.RegionServices;
 import io.quorate.region.testing.RegionCluster;
+import io.quorate.sim.LinkQuality;
 import io.quorate.tso.api.Timestamp;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -140,6 +145,41 @@ class QuietRegionsTest extends ReshapedStores {
                         List.of("a", "m", "p0", "p1", "p2", "p3").stream()
                                 .map(each -> cluster.leaderOf(key(each))))
                 .containsAll(NODES);
+    }
+
+    /// Node 1 follows ten leaders, each 80 ms away.
+    @Test
+    void aRoundTakesOneRoundTripHoweverManyStoresLead() {
+        start();
+        LinkQuality far = new LinkQuality(40_000_000, 40_000_000, 0, 0, 0, 0);
+        List<NodeId> leaders = IntStream.range(4, 14).mapToObj(NodeId::new).toList();
+        for (NodeId leader : leaders) {
+            cluster.add(leader);
+            split(leader.toString(), new RegionId(100 + leader.value()));
+        }
+        for (NodeId leader : leaders) {
+            RegionId region = new RegionId(100 + leader.value());
+            change(region, leader.toString(), MemberChange.addLearner(leader));
+            change(region, leader.toString(), MemberChange.replace(THREE, leader));
+        }
+        run(1);
+        for (NodeId leader : leaders) {
+            ByteSlice key = key(leader.toString());
+            send(key, header -> new RegionRequest.TransferLeader(header, leader));
+            await(() -> leader.equals(cluster.leaderOf(key)));
+        }
+        for (NodeId leader : leaders) {
+            cluster.world().network().quality(ONE, leader, far);
+            cluster.world().network().quality(leader, ONE, far);
+        }
+        run(2);
+        Set<Timestamp> offered = new HashSet<>();
+        for (int i = 0; i < 6; i++) {
+            run(1);
+            offered.add(cluster.node(ONE).store().staleSnapshot().timestamp());
+        }
+
+        assertThat(offered).hasSizeGreaterThanOrEqualTo(5);
     }
 
     static LongStream seeds() {

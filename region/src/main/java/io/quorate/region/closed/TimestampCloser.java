@@ -3,6 +3,7 @@ package io.quorate.region.closed;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Parallel;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.raftstore.api.GroupId;
@@ -33,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps a timestamp at which all replicas of a store can be read without another node.
 ///
-/// Each round draws a timestamp and closes it in one call per leading store; nothing is written to a log. The timestamp is
-/// offered a round later, when the transactions that held locks then have usually ended.
+/// Each round draws a timestamp and closes it in one call per leading store, all in parallel; nothing is written to a log. The
+/// timestamp is offered a round later, when the transactions that held locks then have usually ended.
 public final class TimestampCloser {
     public static final long ROUND_NANOS = 1_000_000_000L;
 
@@ -128,7 +129,12 @@ public final class TimestampCloser {
                 leaders.computeIfAbsent(node, _ -> new Leader()).unasked.add(replica);
             }
         }
-        leaders.forEach((node, leader) -> close(node, leader, now.timestamp()));
+        // A replica is in the lists of one leader at most, so the calls share no state but `awake`.
+        Parallel.map(
+                env,
+                "region-close",
+                leaders.entrySet(),
+                each -> close(each.getKey(), each.getValue(), now.timestamp()));
         Drawn candidate = previous;
         if (candidate != null
                 && awake.values().stream()
@@ -143,8 +149,9 @@ public final class TimestampCloser {
         return !replica.descriptor().range().isEmpty();
     }
 
-    /// Afterwards each of the store's regions is either awake, or quiet and closed at the timestamp.
-    private void close(NodeId node, Leader leader, Timestamp timestamp) {
+    /// Afterwards each of the store's regions is either awake, or quiet and closed at the timestamp. False if the store did not
+    /// answer.
+    private boolean close(NodeId node, Leader leader, Timestamp timestamp) {
         do {
             List<RegionReplica> page = new ArrayList<>();
             while (page.size() < REGIONS_PER_CALL && !leader.unasked.isEmpty()) {
@@ -159,13 +166,14 @@ public final class TimestampCloser {
             if (!(env.network().call(node, RegionServices.CLOSE, request, CALL_NANOS)
                     instanceof CallResult.Answered<Reply>(Reply reply))) {
                 List.copyOf(leader.quiet.keySet()).forEach(id -> wake(leader, id));
-                return;
+                return false;
             }
             advance(leader, reply, timestamp);
             for (int i = 0; i < page.size(); i++) {
                 take(leader, page.get(i), reply.answers().get(i));
             }
         } while (!leader.unasked.isEmpty());
+        return true;
     }
 
     /// Regions that woke before they were closed at the timestamp are asked for in the next call.
