@@ -20,29 +20,40 @@ import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.model.ModelOracle;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The collector over three regions that only note how far they were told to forget.
+/// The collector over regions that only note how far they were told to forget, and check the order of the steps.
 class GarbageCollectionTest {
     private static final NodeId NODE = new NodeId(1);
-    private static final List<ByteSlice> STARTS =
-            Stream.of("", "g", "p").map(ByteSlice::utf8).toList();
+    private static final long REQUEST_NANOS = 1_000_000;
 
     private final SimWorld world = new SimWorld(1);
     private final ModelOracle oracle = new ModelOracle(world);
-    private final Timestamp[] fenced = {Timestamp.ZERO, Timestamp.ZERO, Timestamp.ZERO};
-    private final Timestamp[] swept = fenced.clone();
+    private final List<KeyRange> dead = new ArrayList<>();
+    private final List<KeyRange> destroyed = new ArrayList<>();
+    private Timestamp[] fenced = {};
+    private Timestamp[] lockFree = {};
+    private Timestamp[] swept = {};
     private int down = -1;
 
-    @BeforeEach
-    void startCollector() {
-        world.machine(NODE).start();
+    private void start(int regions, int nodes, long intervalSeconds) {
+        fenced = Stream.generate(() -> Timestamp.ZERO).limit(regions).toArray(Timestamp[]::new);
+        lockFree = fenced.clone();
+        swept = fenced.clone();
+        List<NodeId> ids = IntStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList();
+        ids.forEach(id -> world.machine(id).start());
+        world.network().partition(List.of(NODE), ids.subList(1, nodes));
         new Transactions(
                         world.machine(NODE).env(),
                         oracle,
@@ -50,16 +61,20 @@ class GarbageCollectionTest {
                         () -> NODE,
                         TxnFaults.NONE)
                 .collectGarbage(
-                        List.of(NODE), new GarbageConfig(0, 1_000_000_000L), Graveyard.NONE);
+                        ids,
+                        new GarbageConfig(0, intervalSeconds * 1_000_000_000L),
+                        new DeadRanges());
     }
 
     @AfterEach
     void closeWorld() {
+        assertThat(world.halts()).isEmpty();
         world.close();
     }
 
     @Test
     void collectionGoesOnThoughSomeRegionIsAlwaysDown() {
+        start(3, 1, 1);
         Timestamp began = oracle.lastSeen();
         for (down = 0; down < 3; down++) {
             world.runFor(Duration.ofSeconds(5));
@@ -70,6 +85,7 @@ class GarbageCollectionTest {
 
     @Test
     void nothingIsForgottenThatALockInAnUnavailableRegionMayNeed() {
+        start(3, 1, 1);
         world.runFor(Duration.ofSeconds(5));
         down = 1;
         world.runFor(Duration.ofSeconds(5));
@@ -78,22 +94,103 @@ class GarbageCollectionTest {
         assertThat(swept).containsOnly(fenced[1]);
     }
 
+    /// Five requests to each region and one for each dead range, sixteen at a time.
+    @ParameterizedTest
+    @ValueSource(ints = {32, 320})
+    void regionsAreVisitedInParallel(int regions) {
+        for (int i = 1; i < regions; i++) {
+            dead.add(KeyRange.prefix(startOf(i).concat(ByteSlice.utf8("x"))));
+        }
+        List<KeyRange> all = List.copyOf(dead);
+        start(regions, 1, 1);
+        world.runFor(Duration.ofSeconds(1));
+        long began = world.nowNanos();
+
+        assertThat(world.runUntil(dead::isEmpty, Duration.ofSeconds(10))).isTrue();
+        assertThat((world.nowNanos() - began) / REQUEST_NANOS)
+                .isLessThanOrEqualTo(7L * regions / 16);
+        assertThat(destroyed).containsExactlyInAnyOrderElementsOf(all);
+    }
+
+    @Test
+    void aDeadRangeIsDestroyedInEachOfItsRegions() {
+        dead.add(new KeyRange(startOf(1).successor(), startOf(3).successor()));
+        start(5, 1, 1);
+        world.runFor(Duration.ofSeconds(2));
+
+        assertThat(destroyed)
+                .containsExactlyInAnyOrder(
+                        new KeyRange(startOf(1).successor(), startOf(2)),
+                        new KeyRange(startOf(2), startOf(3)),
+                        new KeyRange(startOf(3), startOf(3).successor()));
+        assertThat(dead).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 30})
+    void silentNodesHoldTheSafePointBackForTenMinutes(int nodes) {
+        start(3, nodes, 60);
+        Timestamp began = oracle.next();
+        world.runFor(Duration.ofSeconds(655));
+        assertThat(fenced).noneMatch(mark -> mark.isAfter(began));
+
+        world.runFor(Duration.ofSeconds(20));
+        assertThat(swept).allMatch(mark -> mark.millis() - began.millis() > 600_000);
+    }
+
+    private static ByteSlice startOf(int region) {
+        return region == 0 ? ByteSlice.EMPTY : ByteSlice.utf8("%04d".formatted(region));
+    }
+
+    private final class DeadRanges implements Graveyard {
+        @Override
+        public List<KeyRange> deadSince(Timestamp safePoint) {
+            return List.copyOf(dead);
+        }
+
+        @Override
+        public void buried(List<KeyRange> ranges) {
+            dead.removeAll(ranges);
+        }
+    }
+
     private final class Regions implements RegionClient {
+        private final TreeMap<ByteSlice, RegionDescriptor> byStart = new TreeMap<>();
+
+        Regions() {
+            for (int i = 0; i < fenced.length; i++) {
+                KeyRange range =
+                        new KeyRange(startOf(i), i + 1 < fenced.length ? startOf(i + 1) : null);
+                byStart.put(
+                        range.start(),
+                        new RegionDescriptor(
+                                new RegionId(i), new RegionEpoch(1, 1), range, List.of(NODE)));
+            }
+        }
+
         @Override
         public SendResult send(
                 ByteSlice key, long timeoutNanos, Function<RegionHeader, RegionRequest> request) {
+            world.machine(NODE).env().tasks().sleepNanos(REQUEST_NANOS);
             RegionDescriptor region = regionOf(key);
             int index = (int) region.id().value();
             if (index == down) {
                 return new SendResult.Unavailable("no leader");
             }
-            if (!(request.apply(new RegionHeader(region.id(), region.epoch()))
-                    instanceof RegionRequest.Collect collect)) {
+            RegionRequest asked = request.apply(new RegionHeader(region.id(), region.epoch()));
+            if (asked instanceof RegionRequest.Collect collect) {
+                fenced[index] = Timestamp.max(fenced[index], collect.safePoint());
+                if (collect.sweep()) {
+                    assertThat(Collections.min(Arrays.asList(lockFree)))
+                            .isGreaterThanOrEqualTo(collect.safePoint());
+                    swept[index] = collect.safePoint();
+                }
+            } else if (asked instanceof RegionRequest.Destroy destroy) {
+                assertThat(swept[index]).isEqualTo(fenced[index]);
+                destroyed.add(destroy.range().intersect(region.range()));
+            } else {
+                lockFree[index] = fenced[index];
                 return new SendResult.Answered(new RegionReply.Locks(null, List.of()));
-            }
-            fenced[index] = Timestamp.max(fenced[index], collect.safePoint());
-            if (collect.sweep()) {
-                swept[index] = collect.safePoint();
             }
             return new SendResult.Answered(
                     new RegionReply.Collected(null, 1, swept[index], region.range().end()));
@@ -101,18 +198,12 @@ class GarbageCollectionTest {
 
         @Override
         public RegionDescriptor regionOf(ByteSlice key) {
-            return regionsOf(new KeyRange(key, key.successor())).getFirst();
+            return byStart.floorEntry(key).getValue();
         }
 
         @Override
         public List<RegionDescriptor> regionsOf(KeyRange range) {
-            return IntStream.range(0, 3)
-                    .mapToObj(i ->
-                            new RegionDescriptor(
-                                    new RegionId(i),
-                                    new RegionEpoch(1, 1),
-                                    new KeyRange(STARTS.get(i), i < 2 ? STARTS.get(i + 1) : null),
-                                    List.of(NODE)))
+            return byStart.values().stream()
                     .filter(region -> !region.range().intersect(range).isEmpty())
                     .toList();
         }

@@ -58,6 +58,21 @@ class DeadStoragesTest {
     }
 
     @Test
+    void aSilentNodeKeepsOnlyRowsThatMayBeItsOwn() {
+        run("CREATE TABLE a AS SELECT 1 AS x; CREATE TEMP TABLE b AS SELECT 1 AS x");
+        look();
+        run("DROP TABLE a");
+        session.close();
+        node.setSilentNodes(30);
+        look();
+        assertThat(look()).as("the table that the schema named").hasSize(1);
+
+        node.setSilentNodes(0);
+        look();
+        assertThat(look()).hasSize(2);
+    }
+
+    @Test
     void aDroppedDatabaseLeavesOnlyDeadRows() {
         run("CREATE DATABASE other");
         run("CREATE TABLE kept AS SELECT 1 AS x");

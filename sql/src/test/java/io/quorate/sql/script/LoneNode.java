@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// A SQL engine over a [MemoryStore], in a cluster of one node that nobody else talks to.
 public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClient, Network {
@@ -37,6 +38,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     private final Disk disk;
     private final Map<String, Handler<?, ?>> handlers = new ConcurrentHashMap<>();
     private long nextId = 16384;
+    private volatile int silentNodes;
 
     /// With as much memory as its queries can use.
     public LoneNode() {
@@ -58,6 +60,11 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
 
     public QuorateSql engine() {
         return engine(new Planner());
+    }
+
+    /// From now on the cluster has so many other members, which never answer.
+    void setSilentNodes(int count) {
+        silentNodes = count;
     }
 
     MemoryStore store() {
@@ -114,7 +121,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
 
     @Override
     public List<NodeId> nodes() {
-        return List.of(new NodeId(1));
+        return IntStream.rangeClosed(1, 1 + silentNodes).mapToObj(NodeId::new).toList();
     }
 
     @Override
@@ -158,7 +165,7 @@ public final class LoneNode implements ClusterMeta, TimestampOracle, RegionClien
     public <Q, R> CallResult<R> call(
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         Handler<Q, R> handler = (Handler<Q, R>) handlers.get(service.name());
-        return handler == null
+        return handler == null || to.value() != 1
                 ? new CallResult.NotSent<>("there is no other node")
                 : new CallResult.Answered<>(
                         sent(

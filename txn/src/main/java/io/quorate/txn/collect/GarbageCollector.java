@@ -3,13 +3,13 @@ package io.quorate.txn.collect;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.LockInfo;
 import io.quorate.region.api.RegionClient.SendResult;
-import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionRequest;
@@ -23,10 +23,10 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.KeepAlive;
 import io.quorate.txn.lock.LockResolver;
 import io.quorate.txn.lock.Resolution;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +42,10 @@ import org.slf4j.LoggerFactory;
 public final class GarbageCollector implements GarbageCollection {
     private static final Logger log = LoggerFactory.getLogger(GarbageCollector.class);
     private static final int LOCKS_PER_SCAN = 1_024;
+    private static final List<KeyRange> ALL = List.of(KeyRange.ALL);
+
+    /// As long as it takes for a node to count as dead.
+    private static final long SILENCE_NANOS_MAX = 600_000_000_000L;
 
     private final Env env;
     private final RegionCalls calls;
@@ -56,6 +60,9 @@ public final class GarbageCollector implements GarbageCollection {
 
     /// Below these no lock is left, and none can come. Owned by the collector's thread.
     private final Watermarks lockFree = new Watermarks();
+
+    /// The nodes that have missed every round since then. Owned by the collector's thread.
+    private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
     private volatile Timestamp collected = Timestamp.ZERO;
     private Tasks.@Nullable Task task;
@@ -106,6 +113,7 @@ public final class GarbageCollector implements GarbageCollection {
 
     private void collectIfLeader() {
         if (!env.node().equals(leader.node())) {
+            silentSinceNanos.clear();
             return;
         }
         try {
@@ -120,58 +128,56 @@ public final class GarbageCollector implements GarbageCollection {
         if (!safePoint.isAfter(collected)) {
             return;
         }
-        Round round = new Round();
-        List<Told> regions = round.visit(KeyRange.ALL, this::askAt);
+        RegionPasses passes = new RegionPasses(calls, stopped::isDone);
         long garbage =
-                regions.stream()
+                passes.visit(ALL, rest -> askAt(rest.start())).stream()
                         .filter(region -> isWorthIt(region, safePoint))
                         .mapToLong(Told::garbage)
                         .sum();
-        if (garbage == 0 && deadSince(safePoint, round).isEmpty()) {
+        if (garbage == 0 && deadSince(safePoint, passes).isEmpty()) {
             return;
         }
-        round.visit(
-                KeyRange.ALL,
-                at -> {
-                    Told region = collectAt(at, safePoint, false);
-                    if (resolveLocks(region.range(), safePoint)) {
-                        lockFree.raise(region.range(), safePoint);
-                    }
-                    return region;
-                });
+        for (Fenced region : passes.visit(ALL, rest -> fence(rest.start(), safePoint))) {
+            if (region.isLockFree()) {
+                lockFree.raise(region.range(), safePoint);
+            }
+        }
         Timestamp horizon = Timestamp.min(safePoint, lockFree.lowest());
         if (horizon.isAfter(collected)) {
-            sweep(horizon, garbage, round);
+            sweep(horizon, garbage, passes);
         }
     }
 
-    private void sweep(Timestamp horizon, long garbage, Round round) {
+    /// A region that takes no lock below the safe point any more.
+    private record Fenced(KeyRange range, boolean isLockFree) implements RegionPasses.Visit {
+        @Override
+        public @Nullable ByteSlice end() {
+            return range.end();
+        }
+    }
+
+    private Fenced fence(ByteSlice at, Timestamp safePoint) {
+        KeyRange range = collectAt(at, safePoint, false).range();
+        return new Fenced(range, resolveLocks(range, safePoint));
+    }
+
+    private void sweep(Timestamp horizon, long garbage, RegionPasses passes) {
         // Only now is nobody left who might still make something of them.
-        List<KeyRange> dead = deadSince(horizon, round);
-        round.visit(
-                KeyRange.ALL,
-                at -> {
-                    Told region = askAt(at);
-                    return isWorthIt(region, horizon) || isIn(region, dead)
-                            ? collectAt(at, horizon, true)
+        List<KeyRange> dead = deadSince(horizon, passes);
+        RangeSet deadKeys = new RangeSet();
+        dead.forEach(deadKeys::add);
+        passes.visit(
+                ALL,
+                rest -> {
+                    Told region = askAt(rest.start());
+                    return isWorthIt(region, horizon) || deadKeys.intersects(region.range())
+                            ? collectAt(rest.start(), horizon, true)
                             : region;
                 });
-        List<KeyRange> destroyed = new ArrayList<>();
-        for (KeyRange range : dead) {
-            if (round.reached(range)) {
-                round.visit(
-                        range,
-                        at ->
-                                ask(
-                                        at,
-                                        header ->
-                                                new RegionRequest.Destroy(
-                                                        header, new KeyRange(at, range.end()))));
-            }
-            if (round.reached(range)) {
-                destroyed.add(range);
-            }
-        }
+        passes.visit(
+                dead.stream().filter(passes::reached).toList(),
+                rest -> ask(rest.start(), header -> new RegionRequest.Destroy(header, rest)));
+        List<KeyRange> destroyed = dead.stream().filter(passes::reached).toList();
         graveyard.buried(destroyed);
         collected = horizon;
         log.info(
@@ -179,66 +185,28 @@ public final class GarbageCollector implements GarbageCollection {
                 horizon,
                 garbage,
                 destroyed.size(),
-                round.skipped.size());
+                passes.skippedRegions());
     }
 
     /// Dead ranges are found by reading all tables, which needs every region.
-    private List<KeyRange> deadSince(Timestamp safePoint, Round round) {
-        return round.skipped.isEmpty() ? graveyard.deadSince(safePoint) : List.of();
+    private List<KeyRange> deadSince(Timestamp safePoint, RegionPasses passes) {
+        return passes.hasSkipped() ? List.of() : graveyard.deadSince(safePoint);
     }
 
-    /// One collection. A region that fails is not asked again in it.
-    private final class Round {
-        private final List<KeyRange> skipped = new ArrayList<>();
-
-        /// Visits the regions of a range in key order; returns the answers of those that gave one.
-        List<Told> visit(KeyRange range, Function<ByteSlice, Told> visitor) {
-            List<Told> answers = new ArrayList<>();
-            ByteSlice at = range.start();
-            while (at != null && range.contains(at) && !stopped.isDone()) {
-                KeyRange failed = skippedAt(at);
-                if (failed != null) {
-                    at = failed.end();
-                    continue;
-                }
-                try {
-                    Told told = visitor.apply(at);
-                    answers.add(told);
-                    at = told.answer().end();
-                } catch (QuorateException unavailable) {
-                    RegionDescriptor region = calls.firstRegion(new KeyRange(at, null), false);
-                    log.warn(
-                            "garbage collection skips region={} why={}",
-                            region.id(),
-                            unavailable.message());
-                    skipped.add(new KeyRange(at, region.range().end()));
-                }
-            }
-            return answers;
-        }
-
-        /// Whether every visit so far covered all of a range.
-        boolean reached(KeyRange range) {
-            return !stopped.isDone()
-                    && skipped.stream().allMatch(each -> each.intersect(range).isEmpty());
-        }
-
-        private @Nullable KeyRange skippedAt(ByteSlice key) {
-            return skipped.stream().filter(each -> each.contains(key)).findFirst().orElse(null);
-        }
-    }
-
-    /// Older than all that may be asked for. A node that does not answer may run transactions up to the
-    /// age at which they are refused.
+    /// Older than all that may be asked for.
     private Timestamp safePoint() {
         Timestamp now = oracle.next();
         Timestamp oldest = before(now, config.keptMillis());
-        for (NodeId node : nodes.get()) {
-            Timestamp theirs = running.oldestOn(node);
-            if (theirs == null) {
-                theirs = before(now, KeepAlive.AGE_MILLIS_MAX);
-            }
-            oldest = theirs.isBefore(oldest) ? theirs : oldest;
+        List<NodeId> asked = nodes.get();
+        silentSinceNanos.keySet().retainAll(asked);
+        List<Optional<Timestamp>> answers =
+                Parallel.map(
+                        env,
+                        "oldest-transaction",
+                        asked,
+                        node -> Optional.ofNullable(running.oldestOn(node)));
+        for (int i = 0; i < asked.size(); i++) {
+            oldest = Timestamp.min(oldest, heldBy(asked.get(i), answers.get(i).orElse(null)));
         }
         // Asked last: a hold is stored by a transaction that keeps its timestamp until then.
         return Timestamp.min(
@@ -246,12 +214,30 @@ public final class GarbageCollector implements GarbageCollection {
                 graveyard.heldAt(config.keptMillis()));
     }
 
+    /// A node that does not answer may run transactions of any age. Once it counts as dead they hold nothing back: if one is
+    /// still running, regions refuse its reads and writes.
+    private Timestamp heldBy(NodeId node, @Nullable Timestamp answer) {
+        if (answer != null) {
+            silentSinceNanos.remove(node);
+            return answer;
+        }
+        long nowNanos = env.clock().nanos();
+        long silentNanos = nowNanos - silentSinceNanos.computeIfAbsent(node, _ -> nowNanos);
+        return silentNanos < SILENCE_NANOS_MAX ? Timestamp.ZERO : Timestamp.MAX;
+    }
+
     private static Timestamp before(Timestamp now, long millis) {
         return Timestamp.of(Math.max(0, now.millis() - millis), 0);
     }
 
     /// A region and what it answered.
-    private record Told(ByteSlice start, RegionReply.Collected answer) {
+    private record Told(ByteSlice start, RegionReply.Collected answer)
+            implements RegionPasses.Visit {
+        @Override
+        public @Nullable ByteSlice end() {
+            return answer.end();
+        }
+
         long garbage() {
             return answer.garbage();
         }
@@ -285,10 +271,6 @@ public final class GarbageCollector implements GarbageCollection {
             case SendResult.Unavailable(String why) -> throw RegionCalls.unavailable(at, why);
             case SendResult.Unknown(String why) -> throw RegionCalls.unavailable(at, why);
         };
-    }
-
-    private static boolean isIn(Told region, List<KeyRange> dead) {
-        return dead.stream().anyMatch(range -> !range.intersect(region.range()).isEmpty());
     }
 
     /// Resolves the locks in a range of transactions that started before the safe point. False if some are left, as

@@ -3,11 +3,13 @@ package io.quorate.sql.ddl.schema;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionReply.KeyValue;
+import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.row.Keys;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +23,8 @@ import java.util.TreeSet;
 /// session's temporary tables. That alone may also be the rows of a table that is being made; but then the
 /// transaction that makes it started before the rows were seen. Once every transaction is younger than
 /// that, and still nothing names them, nothing ever will.
+///
+/// While a node does not answer, any unknown prefix may belong to one of its sessions, except those that the schema once named.
 public final class DeadStorages implements Graveyard {
     private static final KeyRange ROWS = KeyRange.prefix(Keys.ROWS);
 
@@ -29,6 +33,9 @@ public final class DeadStorages implements Graveyard {
 
     /// When the rows under a prefix were first seen to be nobody's.
     private final Map<ByteSlice, Timestamp> suspects = new TreeMap<>();
+
+    /// The prefixes that the schema named at the last look, or earlier if they still have rows.
+    private final Set<ByteSlice> permanent = new HashSet<>();
 
     public DeadStorages(SchemaManager schemas, TemporaryRows temporary) {
         this.schemas = schemas;
@@ -41,18 +48,22 @@ public final class DeadStorages implements Graveyard {
         try {
             Timestamp now = transaction.readTimestamp();
             Set<ByteSlice> unknown = prefixes(transaction);
-            schemas.store()
-                    .load(transaction)
-                    .tables()
-                    .forEach(table -> Keys.prefixesOf(table).forEach(unknown::remove));
-            if (!unknown.isEmpty()) {
-                List<ByteSlice> sessions = temporary.everywhere();
-                if (sessions == null) {
-                    return List.of();
+            permanent.retainAll(unknown);
+            for (TableDescriptor table : schemas.store().load(transaction).tables()) {
+                for (ByteSlice prefix : Keys.prefixesOf(table)) {
+                    permanent.add(prefix);
+                    unknown.remove(prefix);
                 }
+            }
+            List<ByteSlice> sessions =
+                    permanent.containsAll(unknown) ? List.of() : temporary.everywhere();
+            if (sessions != null) {
                 sessions.forEach(unknown::remove);
             }
             suspects.keySet().retainAll(unknown);
+            if (sessions == null) {
+                unknown.retainAll(permanent);
+            }
             List<KeyRange> dead = new ArrayList<>();
             for (ByteSlice prefix : unknown) {
                 if (suspects.computeIfAbsent(prefix, _ -> now).isBefore(safePoint)) {

@@ -9,6 +9,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Parallel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,12 +39,15 @@ public final class TemporaryRows {
     /// The prefixes of all nodes; null if one does not answer.
     @Nullable List<ByteSlice> everywhere() {
         List<ByteSlice> all = new ArrayList<>(own.get());
-        for (NodeId node : nodes.get()) {
-            if (node.equals(env.node())) {
-                continue;
-            }
-            if (!(env.network().call(node, service, true, CALL_NANOS)
-                    instanceof CallResult.Answered<List<ByteSlice>>(List<ByteSlice> theirs))) {
+        List<NodeId> others =
+                nodes.get().stream().filter(node -> !node.equals(env.node())).toList();
+        for (CallResult<List<ByteSlice>> result :
+                Parallel.map(
+                        env,
+                        "temporary-rows",
+                        others,
+                        node -> env.network().call(node, service, true, CALL_NANOS))) {
+            if (!(result instanceof CallResult.Answered<List<ByteSlice>>(List<ByteSlice> theirs))) {
                 return null;
             }
             all.addAll(theirs);

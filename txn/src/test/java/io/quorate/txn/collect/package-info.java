@@ -1,0 +1,5 @@
+/// Deadlocks.
+@NullMarked
+package io.quorate.txn.collect;
+
+import org.jspecify.annotations.NullMarked;
