@@ -14,12 +14,15 @@ import io.quorate.txn.model.ModelRegions.Fate;
 import io.quorate.txn.model.ModelRegions.Faults;
 import io.quorate.txn.model.TxnWorld;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A reader meets the locks of a commit that is under way: some request of it takes a second.
 class LockResolutionTest {
@@ -39,6 +42,59 @@ class LockResolutionTest {
     void aTransactionThatIsPushedCommitsAfterTheReader() {
         assertCommitsBesideAReader(request ->
                 request instanceof RegionRequest.Commit commit && commit.keys().contains(PRIMARY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100})
+    void concurrentReadersShareTheirPushes(int readers) {
+        try (TxnWorld cluster = new TxnWorld(1, List.of("m", "t"))) {
+            start(cluster, 3, BEFORE, _ -> false);
+            Promise<Boolean> committed =
+                    start(
+                            cluster,
+                            4,
+                            AFTER,
+                            request ->
+                                    request instanceof RegionRequest.Commit commit
+                                            && commit.keys().contains(PRIMARY));
+            AtomicInteger pushes = new AtomicInteger();
+            cluster.start(
+                    2,
+                    env ->
+                            request -> {
+                                if (request instanceof RegionRequest.CheckTxnStatus) {
+                                    pushes.incrementAndGet();
+                                    env.tasks().sleepNanos(20_000_000);
+                                }
+                                return Fate.ANSWERED;
+                            },
+                    TxnFaults.NONE);
+            List<Transaction> snapshots = new ArrayList<>();
+            for (int i = 0; i < readers; i++) {
+                cluster.env(2)
+                        .tasks()
+                        .start(
+                                "read",
+                                () -> {
+                                    Transaction reader =
+                                            cluster.node(2).begin(TxnWorld.REPEATABLE_READ);
+                                    reader.beginStatement();
+                                    assertThat(reader.get(TxnWorld.key("m1")))
+                                            .isEqualTo(TxnWorld.key("0"));
+                                    snapshots.add(reader);
+                                });
+            }
+            cluster.world().runFor(Duration.ofSeconds(5));
+
+            assertThat(snapshots).hasSize(readers);
+            assertThat(pushes).hasValueLessThanOrEqualTo(2);
+            assertThat(committed.peek()).isTrue();
+            for (Transaction reader : snapshots) {
+                assertThat(cluster.on(2, () -> reader.get(PRIMARY)))
+                        .as("committed after the snapshot")
+                        .isEqualTo(TxnWorld.key("0"));
+            }
+        }
     }
 
     @Test

@@ -2,8 +2,6 @@ package io.quorate.txn.lock;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
-import io.quorate.common.env.Cancellation;
-import io.quorate.common.env.Promise;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.CommitProtocol;
@@ -23,10 +21,8 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
 import io.quorate.txn.lock.DecidedCache.Decision;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -57,12 +53,9 @@ public final class LockResolver {
     private final TimestampOracle oracle;
     private final AsyncRecovery recovery;
     private final DecidedCache decided = new DecidedCache();
+    private final StatusInquiries inquiries = new StatusInquiries(decided, this::askNow);
     private final LongAdder resolvedCounter;
     private final ReentrantLock lock = new ReentrantLock();
-
-    /// The transactions being asked about, so that one question at a time goes to each primary.
-    /// Guarded by `lock`.
-    private final Map<Timestamp, Promise<Boolean>> asking = new HashMap<>();
 
     /// The transactions whose locks are being resolved behind readers that did not wait. Guarded by `lock`.
     private final Set<Timestamp> resolvingBehind = new HashSet<>();
@@ -156,7 +149,7 @@ public final class LockResolver {
         if (known != null) {
             return carryOutInRegion(met, known, met.key());
         }
-        StatusAnswer asked = ask(met, Timestamp.ZERO);
+        StatusAnswer asked = inquiries.ask(met, Timestamp.ZERO);
         return asked instanceof StatusAnswer.PessimisticLockGone
                 ? giveBack(met, null)
                 : act(met, asked, Timestamp.ZERO, List.of(met.key()));
@@ -164,7 +157,7 @@ public final class LockResolver {
 
     /// @param read the timestamp of a reader; zero for a writer
     private Resolution resolve(LockInfo met, Timestamp read, List<ByteSlice> keys) {
-        return act(met, ask(met, read), read, keys);
+        return act(met, inquiries.ask(met, read), read, keys);
     }
 
     private Resolution act(LockInfo met, StatusAnswer asked, Timestamp read, List<ByteSlice> keys) {
@@ -190,45 +183,6 @@ public final class LockResolver {
             Timestamp now,
             boolean rollbackIfMissing,
             boolean isPessimistic) {}
-
-    private StatusAnswer ask(LockInfo met, Timestamp caller) {
-        Promise<Boolean> mine = new Promise<>();
-        while (true) {
-            Promise<Boolean> other = begin(met.start(), mine);
-            if (other == null) {
-                break;
-            }
-            Cancellation.await(other);
-            Decision decision = decided.get(met.start());
-            if (decision != null) {
-                return new StatusAnswer.Decided(decision);
-            }
-        }
-        try {
-            return askNow(met, caller);
-        } finally {
-            end(met.start());
-            mine.complete(true);
-        }
-    }
-
-    private @Nullable Promise<Boolean> begin(Timestamp start, Promise<Boolean> mine) {
-        lock.lock();
-        try {
-            return asking.putIfAbsent(start, mine);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void end(Timestamp start) {
-        lock.lock();
-        try {
-            asking.remove(start);
-        } finally {
-            lock.unlock();
-        }
-    }
 
     private StatusAnswer askNow(LockInfo met, Timestamp caller) {
         Timestamp now = oracle.next();
