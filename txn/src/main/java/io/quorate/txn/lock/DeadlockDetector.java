@@ -7,6 +7,7 @@ import io.quorate.txn.api.WaitGraph.Verdict;
 import io.quorate.txn.api.WaitGraph.Waiter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,6 +15,9 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An edge can be stale while its waiter still waits: one of several holders has let go, or a session has unlocked.
 /// A cycle with such edges counts only after every member has registered again since its last edge appeared.
+///
+/// Waiters register again several times a second, mostly with the same edges. Only a new edge can close a cycle, so a
+/// registration follows its new edges alone, unless an earlier search has marked the waiter as a possible member of a cycle.
 final class DeadlockDetector {
     /// A waiter without a transaction has done no work, so it counts as younger than any with one. Among such waiters
     /// the one that has waited longest gives up, as in PostgreSQL.
@@ -33,12 +40,21 @@ final class DeadlockDetector {
             Comparator.comparing(Wait::start)
                     .thenComparing(Comparator.comparingLong((Wait wait) -> wait.began).reversed());
 
-    private final Map<Waiter, Wait> waits = new LinkedHashMap<>();
+    private static final Comparator<Wait> FIRST_TO_EXPIRE =
+            (one, other) ->
+                    one.expiresNanos == other.expiresNanos
+                            ? Long.compare(one.began, other.began)
+                            : Long.signum(one.expiresNanos - other.expiresNanos);
+
+    private final Map<Waiter, Wait> waits = new HashMap<>();
+    private final NavigableSet<Wait> byExpiry = new TreeSet<>(FIRST_TO_EXPIRE);
     private final Map<Integer, Wait> bySession = new HashMap<>();
     private final Map<Timestamp, Wait> byTransaction = new HashMap<>();
 
     /// Counts registrations, and so orders them.
     private long sequence;
+
+    private long steps;
 
     private static final class Wait {
         final Waiter waiter;
@@ -49,6 +65,9 @@ final class DeadlockDetector {
 
         long refreshed;
         long expiresNanos;
+
+        /// True for every member of a cycle.
+        boolean mayBeInCycle;
 
         Wait(Waiter waiter, long began) {
             this.waiter = waiter;
@@ -76,8 +95,15 @@ final class DeadlockDetector {
     Verdict register(Waiter waiter, List<Blocker> blockers, long nowNanos, long ttlNanos) {
         Check.that(ttlNanos > 0, "an edge lives for some time");
         expire(nowNanos);
-        Wait wait = record(waiter, blockers);
+        Wait wait = waits.computeIfAbsent(waiter, _ -> new Wait(waiter, sequence + 1));
+        byExpiry.remove(wait);
         wait.expiresNanos = nowNanos + ttlNanos;
+        byExpiry.add(wait);
+        List<Blocker> added = record(wait, blockers);
+        boolean isNewTarget = index(wait);
+        if (!markCycles(wait, wait.mayBeInCycle || isNewTarget ? blockers : added)) {
+            return new Verdict.KeepWaiting();
+        }
         List<Edge> cycle =
                 findCycle(
                         wait,
@@ -99,6 +125,7 @@ final class DeadlockDetector {
     void remove(Waiter waiter) {
         Wait wait = waits.remove(waiter);
         if (wait != null) {
+            byExpiry.remove(wait);
             bySession.remove(waiter.session(), wait);
             waiter.transactions().forEach(start -> byTransaction.remove(start, wait));
         }
@@ -108,25 +135,57 @@ final class DeadlockDetector {
         return waits.size();
     }
 
-    private void expire(long nowNanos) {
-        waits.values().stream()
-                .filter(wait -> wait.expiresNanos - nowNanos <= 0)
-                .toList()
-                .forEach(wait -> remove(wait.waiter));
+    /// How many waits and edges all registrations have examined.
+    long steps() {
+        return steps;
     }
 
-    private Wait record(Waiter waiter, List<Blocker> blockers) {
+    private void expire(long nowNanos) {
+        while (!byExpiry.isEmpty() && byExpiry.first().expiresNanos - nowNanos <= 0) {
+            steps++;
+            remove(byExpiry.first().waiter);
+        }
+    }
+
+    /// Returns the edges that are new.
+    private List<Blocker> record(Wait wait, List<Blocker> blockers) {
         long now = ++sequence;
-        Wait wait = waits.computeIfAbsent(waiter, _ -> new Wait(waiter, now));
+        Map<Blocker, Long> before = wait.blockers;
         Map<Blocker, Long> edges = new LinkedHashMap<>();
-        blockers.forEach(blocker -> edges.put(blocker, wait.blockers.getOrDefault(blocker, now)));
+        blockers.forEach(blocker -> edges.put(blocker, before.getOrDefault(blocker, now)));
         wait.blockers = edges;
         wait.refreshed = now;
-        if (waiter.session() != Waiter.NO_SESSION) {
-            bySession.put(waiter.session(), wait);
+        steps += blockers.size();
+        return blockers.stream().filter(blocker -> !before.containsKey(blocker)).toList();
+    }
+
+    /// Makes the edges that name its session or transactions lead to `wait`. False if they all did before.
+    private boolean index(Wait wait) {
+        int session = wait.waiter.session();
+        boolean isChanged = session != Waiter.NO_SESSION && bySession.put(session, wait) != wait;
+        for (Timestamp start : wait.waiter.transactions()) {
+            isChanged |= byTransaction.put(start, wait) != wait;
         }
-        waiter.transactions().forEach(start -> byTransaction.put(start, wait));
-        return wait;
+        return isChanged;
+    }
+
+    /// Whether one of these edges of `origin` leads back to it. If so, marks all the waits that they lead to.
+    private boolean markCycles(Wait origin, List<Blocker> edges) {
+        Set<Wait> reached = Collections.newSetFromMap(new IdentityHashMap<>(4));
+        Deque<Wait> open = new ArrayDeque<>();
+        for (Wait from = origin; from != null; from = open.pollFirst()) {
+            for (Blocker blocker : from == origin ? edges : from.blockers.keySet()) {
+                Wait to = waitOf(blocker);
+                if (to != null && to != from && reached.add(to) && to != origin) {
+                    open.addLast(to);
+                }
+            }
+        }
+        origin.mayBeInCycle = reached.contains(origin);
+        if (origin.mayBeInCycle) {
+            reached.forEach(wait -> wait.mayBeInCycle = true);
+        }
+        return origin.mayBeInCycle;
     }
 
     /// The shortest cycle through `origin` over the allowed edges, beginning with it; empty if there is none.
@@ -157,6 +216,7 @@ final class DeadlockDetector {
     }
 
     private @Nullable Wait waitOf(Blocker blocker) {
+        steps++;
         return switch (blocker) {
             case Blocker.RowHolder(Timestamp transaction) -> byTransaction.get(transaction);
             case Blocker.Holder(int session) -> bySession.get(session);

@@ -10,6 +10,7 @@ import io.quorate.txn.api.WaitGraph;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class DetectorNode implements WaitGraph {
 
     private final Env env;
     private final DetectorHost host;
+    private final LongAdder steps;
     private final Service<DetectorRequest, Verdict> service = DetectorCodecs.service();
     private final Map<Timestamp, RowWait> rowWaits = new ConcurrentSkipListMap<>();
     private final ReentrantLock lock = new ReentrantLock();
@@ -45,6 +47,7 @@ public final class DetectorNode implements WaitGraph {
         this.host = host;
         env.network().serve(service, (_, request) -> handle(request));
         env.metrics().gauge("quorate_txn_waiters", this::waiters);
+        steps = env.metrics().counter("quorate_txn_deadlock_search_steps_total");
     }
 
     /// Reports that a transaction waits for the holders of a row lock, for `ttlMillis` unless repeated. If it has to
@@ -110,6 +113,7 @@ public final class DetectorNode implements WaitGraph {
             return new Verdict.KeepWaiting();
         }
         lock.lock();
+        long stepsBefore = detector.steps();
         try {
             return switch (request) {
                 case DetectorRequest.Waits(Waiter waiter, List<Blocker> blockers, long ttlMillis) ->
@@ -121,6 +125,7 @@ public final class DetectorNode implements WaitGraph {
                 }
             };
         } finally {
+            steps.add(detector.steps() - stepsBefore);
             lock.unlock();
         }
     }

@@ -10,8 +10,15 @@ import io.quorate.txn.api.WaitGraph.Blocker;
 import io.quorate.txn.api.WaitGraph.Verdict;
 import io.quorate.txn.api.WaitGraph.Waiter;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeadlockDetectorTest {
     private static final long TTL_NANOS = 1_000;
@@ -99,6 +106,77 @@ class DeadlockDetectorTest {
             assertThat(waits(session(3, 3), new Blocker.Queued(2)))
                     .isEqualTo(round == 0 ? WAIT : new Verdict.Overtake());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1_000})
+    void registeringAgainCostsTheSameInAQueueOfAnyLength(int waiters) {
+        for (int holder = -1; holder >= -3; holder--) {
+            long before = detector.steps();
+            for (int i = 1; i <= waiters; i++) {
+                assertThat(waits(session(i), new Blocker.Holder(holder), new Blocker.Queued(i - 1)))
+                        .isEqualTo(WAIT);
+            }
+            if (holder < -1) {
+                assertThat(detector.steps() - before).isLessThanOrEqualTo(3L * waiters);
+            }
+            nowNanos++;
+        }
+    }
+
+    /// Edges come, change and go at random. Then the waiters repeat theirs, and no cycle may outlast that.
+    @Test
+    void everyCycleIsFoundHoweverItCameAbout() {
+        SplittableRandom random = new SplittableRandom(1);
+        Map<Long, List<Long>> edges = new TreeMap<>();
+        int deadlocks = 0;
+        for (int round = 0; round < 500; round++) {
+            for (int change = 0; change < 4; change++) {
+                long waiter = random.nextLong(1, 12);
+                if (random.nextInt(4) == 0) {
+                    edges.remove(waiter);
+                    detector.remove(transaction(waiter));
+                } else {
+                    edges.put(
+                            waiter,
+                            random.longs(random.nextInt(1, 3), 1, 12)
+                                    .filter(holder -> holder != waiter)
+                                    .boxed()
+                                    .toList());
+                    deadlocks += register(edges, waiter);
+                }
+            }
+            for (int repeat = 0; repeat < 3; repeat++) {
+                for (long waiter : List.copyOf(edges.keySet())) {
+                    deadlocks += register(edges, waiter);
+                }
+            }
+            assertThat(edges.keySet())
+                    .as("%s", edges)
+                    .noneMatch(waiter -> isInCycle(edges, waiter));
+        }
+        assertThat(deadlocks).isGreaterThan(100);
+    }
+
+    /// Returns 1 if the waiter had to give up.
+    private int register(Map<Long, List<Long>> edges, long waiter) {
+        Blocker[] blockers =
+                edges.get(waiter).stream().map(DeadlockDetectorTest::row).toArray(Blocker[]::new);
+        if (waits(transaction(waiter), blockers).equals(WAIT)) {
+            return 0;
+        }
+        assertThat(isInCycle(edges, waiter)).as("%d in %s", waiter, edges).isTrue();
+        edges.remove(waiter);
+        return 1;
+    }
+
+    private static boolean isInCycle(Map<Long, List<Long>> edges, long waiter) {
+        Set<Long> reached = new HashSet<>(edges.get(waiter));
+        for (int hop = 0; hop < edges.size(); hop++) {
+            List.copyOf(reached)
+                    .forEach(each -> reached.addAll(edges.getOrDefault(each, List.of())));
+        }
+        return reached.contains(waiter);
     }
 
     @Test
