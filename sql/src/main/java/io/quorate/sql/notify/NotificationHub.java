@@ -71,7 +71,7 @@ public final class NotificationHub {
             Supplier<List<NodeId>> nodes) {
         this.env = env;
         this.nodes = nodes;
-        this.stored = new NotificationLog(transactions, oracle);
+        this.stored = new NotificationLog(env, transactions, oracle);
         this.reader = stored.reader();
         env.network()
                 .listen(

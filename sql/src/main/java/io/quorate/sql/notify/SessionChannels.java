@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The LISTEN, UNLISTEN and NOTIFY commands of one session, which take effect at commit. For the session's thread.
@@ -116,10 +117,10 @@ public final class SessionChannels {
     /// Carries out the commands atomically with a commit. They stay pending if it fails.
     ///
     /// @param transaction null if none has begun
-    /// @param commit commits it, at a timestamp not after the given one
-    public void commit(@Nullable Transaction transaction, Consumer<Timestamp> commit) {
+    /// @param commit commits it, at a timestamp not after the given limit, which is asked again only when it is too early
+    public void commit(@Nullable Transaction transaction, Consumer<Supplier<Timestamp>> commit) {
         if (pending.isEmpty()) {
-            commit.accept(Timestamp.MAX);
+            commit.accept(() -> Timestamp.MAX);
             return;
         }
         Set<String> after = channelsAfterCommit();
@@ -152,14 +153,14 @@ public final class SessionChannels {
     }
 
     private void commitNotifications(
-            @Nullable Transaction transaction, Consumer<Timestamp> commit) {
+            @Nullable Transaction transaction, Consumer<Supplier<Timestamp>> commit) {
         if (notifications.isEmpty()) {
-            commit.accept(Timestamp.MAX);
+            commit.accept(() -> Timestamp.MAX);
         } else if (transaction != null && transaction.hasWrites()) {
             commit.accept(hub.stored().append(transaction, database, notifications));
         } else {
             // A read-only transaction may notify, but cannot carry the row.
-            commit.accept(Timestamp.MAX);
+            commit.accept(() -> Timestamp.MAX);
             hub.stored().publish(database, notifications);
         }
     }

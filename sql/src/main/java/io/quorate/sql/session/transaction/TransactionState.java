@@ -634,7 +634,7 @@ public final class TransactionState {
                 open,
                 limit ->
                         locks.commit(fence ->
-                                guard.commit(open, () -> Timestamp.min(limit, fence.get()))));
+                                guard.commit(open, () -> Timestamp.min(limit.get(), fence.get()))));
         if (writes) {
             client.afterCommit();
         }

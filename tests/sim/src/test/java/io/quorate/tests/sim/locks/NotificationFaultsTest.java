@@ -6,6 +6,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.region.api.KeyRange;
+import io.quorate.sim.LinkQuality;
 import io.quorate.tests.sim.Cluster;
 import io.quorate.tests.sim.locks.SimulatedDatabase.Session;
 import io.quorate.txn.api.Transaction;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 /// What LISTEN and NOTIFY promise when nodes fail and time passes. This cluster keeps old versions for a second.
 class NotificationFaultsTest {
     private static final KeyRange STORED = KeyRange.prefix(ByteSlice.utf8("n"));
+
+    private static final String ROWS_READ = "quorate_sql_notification_rows_read_total";
 
     private final SimulatedDatabase database = new SimulatedDatabase(1);
     private final NodeId host = database.host();
@@ -90,6 +93,44 @@ class NotificationFaultsTest {
         assertThat(stored()).containsExactly(both.getLast());
     }
 
+    @Test
+    void aPollReadsOnlyTheNewestRows() {
+        for (int i = 0; i < 100; i++) {
+            listener.run("NOTIFY jobs, 'earlier'");
+        }
+        pass(2);
+        assertThat(listener.notifications().split(", ", -1)).hasSize(100);
+        long before = database.metric(host, ROWS_READ);
+
+        listener.run("NOTIFY jobs, 'new'");
+
+        assertThat(listener.notifications()).isEqualTo("new");
+        assertThat(database.metric(host, ROWS_READ) - before).isLessThanOrEqualTo(2);
+    }
+
+    /// The listener polls all the while, so its scans have left the key behind when the commit arrives.
+    @Test
+    void aLateCommitIsDeliveredOnce() {
+        Session sender = database.connect(other);
+        Session busy = database.connect(host);
+        sender.run(
+                "CREATE TABLE job (id int PRIMARY KEY); BEGIN; INSERT INTO job VALUES (1); NOTIFY jobs, 'late'");
+        database.world
+                .network()
+                .quality(other, host, new LinkQuality(300_000_000, 300_000_000, 0, 0, 0, 0));
+        sender.send("COMMIT");
+        int others = 0;
+        for (; !sender.isDone(); others++) {
+            busy.run("NOTIFY unheard");
+        }
+        assertThat(sender.answer()).isEmpty();
+        busy.run("NOTIFY jobs, 'after'");
+        pass(35);
+
+        assertThat(listener.notifications()).isEqualTo("late, after");
+        assertThat(stored()).as("with a marker").hasSize(others + 3);
+    }
+
     private void pass(int seconds) {
         database.world.runFor(Duration.ofSeconds(seconds));
     }
@@ -100,7 +141,7 @@ class NotificationFaultsTest {
                 node.env(),
                 () -> {
                     Transaction reading = node.transactions().readAt(node.tso().oracle().next());
-                    return reading.scanEach(List.of(STORED), 10).getFirst().stream()
+                    return reading.scanEach(List.of(STORED), 1_000).getFirst().stream()
                             .map(row -> row.key())
                             .toList();
                 });
