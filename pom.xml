@@ -15,7 +15,8 @@
     </license>
   </licenses>
 
-  <!-- The order of this list is the only allowed order of dependency; tests/tidy keeps it. -->
+  <!-- The order of this list is the only allowed order of dependency; tests/tidy keeps it. .mvn/maven.config builds two
+       modules at a time, so tests/sim runs beside the other suites and takes the time in which they wait. -->
   <modules>
     <module>common</module>
     <module>sim</module>
@@ -77,10 +78,13 @@
          tests start no node processes and no parallel seeds run two at a time. tests/sim is the exception. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.forks>1</test.forks>
+    <!-- Flags that only Linux has; see the profiles named linux. -->
+    <test.pages></test.pages>
+    <test.priority></test.priority>
     <!-- Each module forks a compiler that lives for seconds: too short for the JIT's top tier to pay, except in sql. -->
     <compiler.jit>-XX:TieredStopAtLevel=1</compiler.jit>
-    <!-- What every test JVM gets: the simulator's one reflection, and native code without a warning. -->
-    <test.jvm>${test.jit} -Xmx2g -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- What every test JVM gets: a heap that need not grow, the simulator's one reflection, and native code without a warning. -->
+    <test.jvm>${test.jit} ${test.pages} ${test.priority} -Xms2g -Xmx2g -Xss8m -XX:+UseParallelGC --add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -173,6 +177,8 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Not marked as thread-safe, for which Maven would warn in every module; .mvn/jvm.config turns that warning off.
+           The plugin searches for JDKs in this project, before any module starts. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -281,6 +287,11 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>linux</id>
+      <activation><os><name>linux</name></os></activation>
+      <properties><test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages></properties>
     </profile>
     <!-- Benchmarks, some of them beside other libraries; nothing else needs these. -->
     <profile>

@@ -11,6 +11,8 @@
   <artifactId>quorate-server</artifactId>
   <description>Node assembly, command line, TCP transport and the tarball.</description>
 
+  <properties><test.forks>2</test.forks></properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raftstore</artifactId></dependency>

@@ -11,6 +11,8 @@
   <artifactId>quorate-sim</artifactId>
   <description>The simulator: seeds, virtual time, faults, history checkers.</description>
 
+  <properties><test.forks>2</test.forks></properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-common</artifactId></dependency>
   </dependencies>

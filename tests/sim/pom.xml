@@ -26,4 +26,16 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+
+  <profiles>
+    <!-- Simulated time does not pass while a seed waits for a processor, so seeds run at nice 10 and yield to the
+         suites beside them, whose time is real. Without root, the JVM would warn that it cannot raise priorities. -->
+    <profile>
+      <id>linux</id>
+      <activation><os><name>linux</name></os></activation>
+      <properties>
+        <test.priority>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=10 -XX:CompilerThreadPriority=0 -XX:VMThreadPriority=0 -XX:-PrintWarnings</test.priority>
+      </properties>
+    </profile>
+  </profiles>
 </project>

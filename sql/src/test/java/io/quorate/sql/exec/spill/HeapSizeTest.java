@@ -13,6 +13,7 @@ import io.quorate.sql.type.value.Multirange;
 import io.quorate.sql.type.value.Range;
 import io.quorate.sql.type.value.RangeBound;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
@@ -94,8 +95,12 @@ class HeapSizeTest {
         return (double) charged / (with - before - others);
     }
 
+    /// As the collection left it. The current usage includes each thread's whole allocation buffer, which grows with the heap.
     private static long usedBytes() {
         System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 }

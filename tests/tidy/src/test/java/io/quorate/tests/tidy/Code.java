@@ -5,6 +5,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -55,11 +56,17 @@ final class Code {
 
     /// Every Java source of the project, tests included, in order of path.
     static List<Path> sources() {
-        try (Stream<Path> files = Files.walk(root())) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> !file.toString().contains("/target/"))
-                    .sorted()
-                    .toList();
+        return sourcesIn(root()).sorted().toList();
+    }
+
+    /// Stays out of `target`, where the modules that are built meanwhile create and delete files.
+    private static Stream<Path> sourcesIn(Path path) {
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            return Stream.of(path).filter(file -> file.toString().endsWith(".java"));
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(entry -> !entry.endsWith("target")).toList().stream()
+                    .flatMap(Code::sourcesIn);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
