@@ -48,11 +48,8 @@ public final class ByteReader {
 
     public long getLong() {
         require(8);
-        long value = 0;
-        for (int i = 0; i < 8; i++) {
-            value = (value << 8) | (source.get(position++) & 0xff);
-        }
-        return value;
+        position += 8;
+        return source.getLong(position - 8);
     }
 
     public long getVarLong() {

@@ -2,11 +2,17 @@ package io.quorate.common.codec;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// A growing buffer with a write position at its end. Not safe for several threads.
 public final class ByteWriter {
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private byte[] array;
     private int length;
 
@@ -45,20 +51,29 @@ public final class ByteWriter {
 
     public void putLong(long value) {
         reserve(8);
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            array[length++] = (byte) (value >>> shift);
-        }
+        LONGS.set(array, length, value);
+        length += 8;
     }
 
     /// LEB128 of a number that is usually small and never negative; a negative one takes ten bytes.
     public void putVarLong(long value) {
-        reserve(10);
+        reserve(varLongBytes(value));
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             array[length++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
         array[length++] = (byte) rest;
+    }
+
+    /// How many bytes [#putVarLong] writes.
+    public static int varLongBytes(long value) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+    }
+
+    /// How many bytes [#putBytes] writes.
+    public static int sizeOf(ByteSlice bytes) {
+        return varLongBytes(bytes.length()) + bytes.length();
     }
 
     public void putVarInt(int value) {
