@@ -18,9 +18,6 @@ final class BatchBytes {
     private static final int DELETION = 0x4;
     private static final int VALUE = 0x5;
 
-    /// Type, family and two lengths.
-    private static final int WRITE_BYTES_MAX = 12;
-
     /// A larger batch is a page of one large transaction.
     private static final int SEARCHED_WRITES_MAX = 1_024;
 
@@ -32,7 +29,9 @@ final class BatchBytes {
         int bytes = HEADER_BYTES;
         for (EngineBatch.Write write : writes) {
             ByteSlice value = write.value();
-            bytes += WRITE_BYTES_MAX + write.key().length() + (value == null ? 0 : value.length());
+            bytes += 1 + ByteWriter.varLongBytes(familyIds[write.family().ordinal()]);
+            bytes +=
+                    ByteWriter.sizeOf(write.key()) + (value == null ? 0 : ByteWriter.sizeOf(value));
         }
         ByteWriter out = new ByteWriter(bytes);
         out.putLong(0);
@@ -46,7 +45,7 @@ final class BatchBytes {
                 out.putBytes(value);
             }
         }
-        return out.toByteArray();
+        return out.intoSlice().asReadOnlyArray();
     }
 
     /// A follower often applies a lock and its removal together, and each would cost a search of the memtable.

@@ -42,6 +42,9 @@ public record LockRecord(
     private static final int LOCK = 3;
     private static final int PESSIMISTIC = 4;
 
+    /// About what an encoded lock takes besides its keys and value.
+    private static final int FIXED_BYTES = 40;
+
     public LockRecord(
             LockKind kind,
             Timestamp start,
@@ -140,7 +143,11 @@ public record LockRecord(
 
     /// @param locks of one key, one at least
     public static ByteSlice encode(List<LockRecord> locks) {
-        ByteWriter out = new ByteWriter(64 + locks.getFirst().primary.length());
+        int bytes = 0;
+        for (LockRecord lock : locks) {
+            bytes += lock.estimatedBytes();
+        }
+        ByteWriter out = new ByteWriter(bytes);
         out.putByte(VERSION);
         out.putVarInt(locks.size());
         for (LockRecord lock : locks) {
@@ -153,7 +160,15 @@ public record LockRecord(
                 lock.write(out);
             }
         }
-        return out.toSlice();
+        return out.intoSlice();
+    }
+
+    private int estimatedBytes() {
+        int bytes = FIXED_BYTES + primary.length() + (shortValue == null ? 0 : shortValue.length());
+        for (int i = 0; i < secondaries.size(); i++) {
+            bytes += ByteWriter.sizeOf(secondaries.get(i));
+        }
+        return bytes;
     }
 
     private void write(ByteWriter out) {
@@ -173,7 +188,9 @@ public record LockRecord(
         LockCodes.putMode(mode, out);
         LockCodes.putProtocol(protocol, out);
         out.putVarInt(secondaries.size());
-        secondaries.forEach(out::putBytes);
+        for (int i = 0; i < secondaries.size(); i++) {
+            out.putBytes(secondaries.get(i));
+        }
     }
 
     /// The lock of a key that may concern a reader.
@@ -223,8 +240,12 @@ public record LockRecord(
     }
 
     private static List<ByteSlice> readKeys(ByteReader in) {
-        List<ByteSlice> keys = new ArrayList<>(0);
-        for (int left = in.getCount(); left > 0; left--) {
+        int count = in.getCount();
+        if (count == 0) {
+            return List.of();
+        }
+        List<ByteSlice> keys = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
             keys.add(in.getBytes());
         }
         return keys;

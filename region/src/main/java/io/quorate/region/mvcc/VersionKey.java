@@ -3,6 +3,9 @@ package io.quorate.region.mvcc;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.codec.CorruptBytes;
 import io.quorate.tso.api.Timestamp;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /// Keys of the families WRITE and DEFAULT: a user key and a timestamp, so that the bytes sort by key,
 /// and within a key from the newest timestamp to the oldest.
@@ -13,6 +16,9 @@ import io.quorate.tso.api.Timestamp;
 public final class VersionKey {
     private static final int GROUP_BYTES = 8;
     private static final int TIMESTAMP_BYTES = 8;
+
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private VersionKey() {}
 
@@ -46,20 +52,18 @@ public final class VersionKey {
             throw new CorruptBytes("not the prefix of a version key: " + prefix);
         }
         byte[] key = new byte[groups * GROUP_BYTES - padding];
-        for (int group = 0; group < groups; group++) {
-            int from = group * (GROUP_BYTES + 1);
-            int count = Math.min(GROUP_BYTES, key.length - group * GROUP_BYTES);
-            prefix.slice(from, from + count).copyTo(key, group * GROUP_BYTES);
+        int whole = key.length / GROUP_BYTES;
+        for (int group = 0; group < whole; group++) {
+            LONGS.set(key, group * GROUP_BYTES, prefix.getLong(group * (GROUP_BYTES + 1)));
+        }
+        for (int i = whole * GROUP_BYTES; i < key.length; i++) {
+            key[i] = prefix.get(i + whole);
         }
         return ByteSlice.wrap(key);
     }
 
     public static Timestamp timestamp(ByteSlice versionKey) {
-        long flipped = 0;
-        for (int i = versionKey.length() - TIMESTAMP_BYTES; i < versionKey.length(); i++) {
-            flipped = (flipped << 8) | (versionKey.get(i) & 0xff);
-        }
-        return new Timestamp(~flipped);
+        return new Timestamp(~versionKey.getLong(versionKey.length() - TIMESTAMP_BYTES));
     }
 
     /// Whether this is a version of the user key with that prefix.
@@ -85,20 +89,21 @@ public final class VersionKey {
     private static byte[] encode(ByteSlice key, int tailBytes) {
         int groups = key.length() / GROUP_BYTES + 1;
         byte[] encoded = new byte[groups * (GROUP_BYTES + 1) + tailBytes];
-        for (int group = 0; group < groups; group++) {
-            int from = group * GROUP_BYTES;
-            int to = Math.min(key.length(), from + GROUP_BYTES);
+        int whole = groups - 1;
+        for (int group = 0; group < whole; group++) {
             int at = group * (GROUP_BYTES + 1);
-            key.slice(from, to).copyTo(encoded, at);
-            encoded[at + GROUP_BYTES] = (byte) (0xff - (GROUP_BYTES - (to - from)));
+            LONGS.set(encoded, at, key.getLong(group * GROUP_BYTES));
+            encoded[at + GROUP_BYTES] = (byte) 0xff;
         }
+        for (int i = whole * GROUP_BYTES; i < key.length(); i++) {
+            encoded[i + whole] = key.get(i);
+        }
+        int padding = groups * GROUP_BYTES - key.length();
+        encoded[groups * (GROUP_BYTES + 1) - 1] = (byte) (0xff - padding);
         return encoded;
     }
 
     private static void putFlipped(byte[] target, int at, long timestamp) {
-        long flipped = ~timestamp;
-        for (int i = 0; i < TIMESTAMP_BYTES; i++) {
-            target[at + i] = (byte) (flipped >>> (8 * (TIMESTAMP_BYTES - 1 - i)));
-        }
+        LONGS.set(target, at, ~timestamp);
     }
 }

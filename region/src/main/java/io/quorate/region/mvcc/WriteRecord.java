@@ -130,7 +130,7 @@ public record WriteRecord(
                 out.putLong(lastChange.value());
             }
         }
-        return out.toSlice();
+        return out.intoSlice();
     }
 
     /// Whether an encoded record is a DELETE.

@@ -129,11 +129,14 @@ final class Latches {
             Check.that(!holding.released, "latches are released once");
             holding.released = true;
             for (ByteSlice key : holding.keys) {
-                Deque<Holding> queue = waiting.get(key);
+                Deque<Holding> queue = waiting.isEmpty() ? null : waiting.get(key);
+                if (queue == null) {
+                    Check.that(
+                            holders.remove(key) == holding, "who waits for a key stands in line");
+                    continue;
+                }
                 if (holders.get(key) != holding) {
-                    Check.present(queue, "who waits for a key stands in line").remove(holding);
-                } else if (queue == null) {
-                    holders.remove(key);
+                    queue.remove(holding);
                 } else {
                     Holding next = queue.remove();
                     holders.put(key, next);
@@ -141,7 +144,7 @@ final class Latches {
                         next.turn.complete(true);
                     }
                 }
-                if (queue != null && queue.isEmpty()) {
+                if (queue.isEmpty()) {
                     waiting.remove(key);
                 }
             }

@@ -30,6 +30,9 @@ sealed interface RegionEntry {
     int MERGE = 7;
     int INGEST = 8;
 
+    /// Room for the version, type, epoch and timestamps.
+    int HEADER_BYTES = 48;
+
     RegionEpoch epoch();
 
     /// What a command writes.
@@ -62,7 +65,7 @@ sealed interface RegionEntry {
     record Merge(RegionEpoch epoch, MergeStep step) implements RegionEntry {}
 
     default ByteSlice encode() {
-        ByteWriter out = new ByteWriter(256);
+        ByteWriter out = new ByteWriter(HEADER_BYTES + payloadBytes());
         out.putByte(VERSION);
         switch (this) {
             case Write write -> {
@@ -109,7 +112,26 @@ sealed interface RegionEntry {
                 merge.step.write(out);
             }
         }
-        return out.toSlice();
+        return out.intoSlice();
+    }
+
+    /// The size of its writes or files, so that a large entry is written once and never copied.
+    private int payloadBytes() {
+        long bytes = 0;
+        if (this instanceof Write write) {
+            for (EngineBatch.Write each : write.writes.writes()) {
+                ByteSlice value = each.value();
+                bytes +=
+                        1L
+                                + ByteWriter.sizeOf(each.key())
+                                + (value == null ? 0 : ByteWriter.sizeOf(value));
+            }
+        } else if (this instanceof Ingest ingest) {
+            bytes =
+                    (long) ByteWriter.sizeOf(ingest.files.values())
+                            + ByteWriter.sizeOf(ingest.files.records());
+        }
+        return Math.toIntExact(bytes);
     }
 
     /// Without decoding it.
