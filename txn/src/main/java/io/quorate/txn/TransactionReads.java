@@ -21,8 +21,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +60,7 @@ final class TransactionReads {
 
     Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
         lifetime.checkRunning();
-        SortedSet<ByteSlice> unwritten = new TreeSet<>();
+        List<ByteSlice> unwritten = new ArrayList<>(keys.size());
         Map<ByteSlice, ByteSlice> ready = new HashMap<>();
         for (ByteSlice key : keys) {
             if (buffer.shows(key)) {
@@ -78,14 +76,14 @@ final class TransactionReads {
         Map<ByteSlice, ByteSlice> found =
                 unwritten.isEmpty()
                         ? Map.of()
-                        : snapshots.reader().getAll(new ArrayList<>(unwritten), budget);
+                        : snapshots.reader().getAll(sortedDistinct(unwritten), budget);
         Map<ByteSlice, ByteSlice> values = LinkedHashMap.newLinkedHashMap(keys.size());
         for (ByteSlice key : keys) {
             Write own = buffer.get(key);
-            ByteSlice value =
-                    own != null
-                            ? budget.keep(own.value())
-                            : found.getOrDefault(key, budget.keep(ready.get(key)));
+            ByteSlice value = own != null ? budget.keep(own.value()) : found.get(key);
+            if (own == null && value == null) {
+                value = budget.keep(ready.get(key));
+            }
             if (budget.isStopped()) {
                 break;
             }
@@ -94,6 +92,18 @@ final class TransactionReads {
             }
         }
         return values;
+    }
+
+    /// Reorders the list.
+    private static List<ByteSlice> sortedDistinct(List<ByteSlice> keys) {
+        keys.sort(null);
+        int count = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            if (count == 0 || !keys.get(i).equals(keys.get(count - 1))) {
+                keys.set(count++, keys.get(i));
+            }
+        }
+        return keys.subList(0, count);
     }
 
     RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
@@ -117,7 +127,7 @@ final class TransactionReads {
 
     @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
         lifetime.checkRunning();
-        List<ByteSlice> sorted = List.copyOf(new TreeSet<>(keys));
+        List<ByteSlice> sorted = sortedDistinct(new ArrayList<>(keys));
         ValueBudget budget = ValueBudget.stopping(PrefetchedRows.BYTES_MAX / 2);
         Map<ByteSlice, ByteSlice> values = snapshots.unvalidatedReader().getAll(sorted, budget);
         if (budget.isStopped()) {

@@ -121,6 +121,11 @@ public final class RegionCalls {
         return batches(keys, key -> key, ByteSlice::length);
     }
 
+    /// Whether two keys lie in the same region, as far as known now.
+    public boolean inOneRegion(ByteSlice one, ByteSlice other) {
+        return client.regionOf(one).range().contains(other);
+    }
+
     /// The regions that cover a range, in key order, as far as known now; one at least.
     public List<RegionDescriptor> regionsOf(KeyRange range) {
         List<RegionDescriptor> regions = client.regionsOf(range);

@@ -45,6 +45,12 @@ final class CommitDriver {
 
     private static final int MUTATION_OVERHEAD_BYTES = 32;
 
+    /// One request of a one-phase commit may be this many times as large as a batch. Two phases would put all the batches
+    /// into the region's log at once too, and then as much again.
+    private static final int ONE_PHASE_BATCHES_MAX = 4;
+
+    private static final int ONE_PHASE_BYTES_MAX = 2 << 20;
+
     /// No key further from the primary is committed with it.
     private static final int NEAR_KEYS = 4_096;
 
@@ -107,11 +113,21 @@ final class CommitDriver {
                 new CommitMachine(
                         plan.start(),
                         plan.limit().latest(),
-                        open.size() == 1
-                                && plan.reads().isEmpty()
+                        plan.reads().isEmpty()
+                                && fitsOneRequest()
                                 && env.allows(Shortcut.ONE_PHASE_COMMIT),
                         plan.protocol());
         this.backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+    }
+
+    /// Whether the mutations lie in one region, and are few enough for one Raft entry.
+    private boolean fitsOneRequest() {
+        if (open.size() == 1) {
+            return true;
+        }
+        return open.size() <= ONE_PHASE_BATCHES_MAX
+                && calls.inOneRegion(plan.keys().getFirst(), plan.keys().getLast())
+                && plan.mutations().stream().mapToLong(this::bytesOf).sum() <= ONE_PHASE_BYTES_MAX;
     }
 
     /// A cancel is one more reason why it cannot go on: where it may be committed, the primary is asked all the same.
@@ -173,7 +189,7 @@ final class CommitDriver {
 
     private void prewriteAtOnce() {
         rounds++;
-        switch (prewriter.prewrite(plan.mutations(), true, CommitProtocol.TWO_PHASE)) {
+        switch (prewriter.prewrite(List.copyOf(plan.mutations()), true, CommitProtocol.TWO_PHASE)) {
             case PrewriteResult.Committed(Timestamp commit) -> {
                 isOnePhase = true;
                 machine.foundCommitted(commit);
@@ -391,16 +407,16 @@ final class CommitDriver {
         machine.endUnanswered(why);
     }
 
-    /// Every lock stores the primary key, so that counts towards a batch.
     private List<List<Mutation>> batches(List<Mutation> mutations) {
-        return calls.batches(
-                mutations,
-                Mutation::key,
-                mutation ->
-                        mutation.key().length()
-                                + mutation.value().length()
-                                + plan.primary().length()
-                                + MUTATION_OVERHEAD_BYTES);
+        return calls.batches(mutations, Mutation::key, this::bytesOf);
+    }
+
+    /// Every lock stores the primary key, so that counts too.
+    private int bytesOf(Mutation mutation) {
+        return mutation.key().length()
+                + mutation.value().length()
+                + plan.primary().length()
+                + MUTATION_OVERHEAD_BYTES;
     }
 
     private List<ByteSlice> batchOfPrimary() {
