@@ -18,12 +18,8 @@ public final class NumberText {
     private NumberText() {}
 
     public static long parseInteger(SqlType type, String text) {
-        String digits = stripBlanks(text);
-        if (!isInteger(digits)) {
-            throw TypeErrors.invalidSyntax(type, text);
-        }
-        Long value = parseLong(digits);
-        if (value == null || value < minimum(type) || value > maximum(type)) {
+        long value = parseLong(type, text);
+        if (value < minimum(type) || value > maximum(type)) {
             throw TypeErrors.valueOutOfRange(type, text);
         }
         return value;
@@ -31,26 +27,37 @@ public final class NumberText {
 
     /// A negative oid is taken as its 32 bits, as PostgreSQL does.
     public static long parseOid(String text) {
-        String digits = stripBlanks(text);
-        if (!isInteger(digits)) {
-            throw TypeErrors.invalidSyntax(SqlType.OID, text);
-        }
-        Long value = parseLong(digits);
-        if (value == null || value < Integer.MIN_VALUE || value > OID_MAX) {
+        long value = parseLong(SqlType.OID, text);
+        if (value < Integer.MIN_VALUE || value > OID_MAX) {
             throw TypeErrors.valueOutOfRange(SqlType.OID, text);
         }
         return value & OID_MAX;
     }
 
-    /// Digits, perhaps behind a sign. Asked for every value that is loaded.
-    private static boolean isInteger(String text) {
-        int start = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
-        for (int i = start; i < text.length(); i++) {
-            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-                return false;
-            }
+    /// Digits, perhaps behind a sign, in one pass: every value that is loaded comes here. A syntax error is reported before
+    /// an overflow.
+    private static long parseLong(SqlType type, String text) {
+        String digits = stripBlanks(text);
+        char first = digits.isEmpty() ? ' ' : digits.charAt(0);
+        int start = first == '-' || first == '+' ? 1 : 0;
+        if (digits.length() == start) {
+            throw TypeErrors.invalidSyntax(type, text);
         }
-        return text.length() > start;
+        // The sum is negative, since that side has one value more.
+        long sum = 0;
+        boolean overflows = false;
+        for (int i = start; i < digits.length(); i++) {
+            int digit = digits.charAt(i) - '0';
+            if (digit < 0 || digit > 9) {
+                throw TypeErrors.invalidSyntax(type, text);
+            }
+            overflows |= sum < Long.MIN_VALUE / 10 || sum * 10 < Long.MIN_VALUE + digit;
+            sum = sum * 10 - digit;
+        }
+        if (overflows || (first != '-' && sum == Long.MIN_VALUE)) {
+            throw TypeErrors.valueOutOfRange(type, text);
+        }
+        return first == '-' ? sum : -sum;
     }
 
     public static long minimum(SqlType type) {
@@ -138,14 +145,6 @@ public final class NumberText {
             case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
             default -> null;
         };
-    }
-
-    private static @Nullable Long parseLong(String digits) {
-        try {
-            return Long.parseLong(digits);
-        } catch (NumberFormatException outOfRange) {
-            return null;
-        }
     }
 
     private static boolean isZero(String number) {
