@@ -1,6 +1,7 @@
 package io.quorate.sql.algebra;
 
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.region.api.RowLock;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RelationColumn;
@@ -9,6 +10,7 @@ import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.WaitPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +81,30 @@ public sealed interface Rel {
 
         @Override
         public Rel mapExpressions(UnaryOperator<Expr> mapping) {
-            return new Values(
-                    types, rows.stream().map(row -> row.stream().map(mapping).toList()).toList());
+            return new Values(types, mapCells(mapping));
+        }
+
+        /// Maps the rows cell by cell. A cell that is the very expression above it, as a column's default is, shares that
+        /// one's result, unless it has a subquery: those are planned and cached by their identity.
+        @SuppressWarnings("ReferenceEquality")
+        public <T> List<List<T>> mapCells(Function<Expr, T> mapping) {
+            List<List<T>> mapped = new ArrayList<>(rows.size());
+            List<Expr> above = List.of();
+            for (List<Expr> row : rows) {
+                Cancellation.step();
+                List<T> cells = new ArrayList<>(row.size());
+                for (int i = 0; i < row.size(); i++) {
+                    Expr cell = row.get(i);
+                    boolean isShared =
+                            i < above.size()
+                                    && cell == above.get(i)
+                                    && !Exprs.containsSubquery(cell);
+                    cells.add(isShared ? mapped.getLast().get(i) : mapping.apply(cell));
+                }
+                mapped.add(cells);
+                above = row;
+            }
+            return mapped;
         }
     }
 

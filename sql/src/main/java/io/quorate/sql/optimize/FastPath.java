@@ -38,7 +38,7 @@ final class FastPath {
         return switch (rel) {
             case Rel.Values values ->
                     new PlanNode.Values(
-                            values.rows().stream().map(compiler::compileAll).toList(),
+                            values.mapCells(compiler::compile),
                             values.types(),
                             values.rows().size());
             case Rel.TableFunction function ->

@@ -35,7 +35,9 @@ import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Binds INSERT.
@@ -47,6 +49,9 @@ public final class InsertBinder {
     private final Coercer coercer;
     private final TableExpressions tableExpressions;
     private final Domains domains;
+
+    /// Each default is bound once, and all rows share it.
+    private final IdentityHashMap<ColumnDescriptor, Expr> defaults = new IdentityHashMap<>(4);
 
     public InsertBinder(Binding binding) {
         this(binding, Scope.empty(new Closure(), List.of()), true);
@@ -184,8 +189,8 @@ public final class InsertBinder {
                         "VALUES lists must all be the same length",
                         row.elements().getFirst().position());
             }
-            checkWidth(insert, target, row.elements().stream().map(Expression::position).toList());
-            List<@Nullable Expr> given = new ArrayList<>();
+            checkWidth(insert, target, width, i -> row.elements().get(i).position());
+            List<@Nullable Expr> given = new ArrayList<>(width);
             for (int i = 0; i < row.elements().size(); i++) {
                 ColumnDescriptor column = table.columns().get(targets[i]);
                 given.add(
@@ -220,11 +225,7 @@ public final class InsertBinder {
         TableDescriptor table = target.table();
         BoundRel bound = queries.bind(source, scope, false);
         int[] targets = targets(insert, target, bound.columns().size());
-        List<Integer> positions = new ArrayList<>();
-        for (int i = 0; i < bound.columns().size(); i++) {
-            positions.add(source.position());
-        }
-        checkWidth(insert, target, positions);
+        checkWidth(insert, target, bound.columns().size(), _ -> source.position());
         for (int i = 0; i < bound.columns().size(); i++) {
             Targets.refuseGenerated(
                     table.columns().get(targets[i]), insert.overriding(), source.position());
@@ -251,20 +252,21 @@ public final class InsertBinder {
                         new ExpressionBinder(binding, scope, Place.VALUES)));
     }
 
+    /// @param positions where each of the values stands in the text
     private static void checkWidth(
-            DataStatement.Insert insert, Target target, List<Integer> positions) {
+            DataStatement.Insert insert, Target target, int width, IntUnaryOperator positions) {
         int wanted = insert.columns().isEmpty() ? target.columns().size() : insert.columns().size();
-        if (positions.size() > wanted) {
+        if (width > wanted) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
                     "INSERT has more expressions than target columns",
-                    positions.get(wanted));
+                    positions.applyAsInt(wanted));
         }
-        if (!insert.columns().isEmpty() && positions.size() < wanted) {
+        if (!insert.columns().isEmpty() && width < wanted) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
                     "INSERT has more target columns than expressions",
-                    insert.columns().get(positions.size()).position());
+                    insert.columns().get(width).position());
         }
     }
 
@@ -297,15 +299,18 @@ public final class InsertBinder {
                                             value)
                             : value;
         }
-        List<Expr> complete = new ArrayList<>();
+        List<Expr> complete = new ArrayList<>(row.length);
         for (int i = 0; i < row.length; i++) {
             Expr value = row[i];
             ColumnDescriptor column = table.columns().get(i);
-            complete.add(
-                    domains.checked(
-                            value == null ? tableExpressions.defaultOf(column) : value, column));
+            complete.add(value == null ? defaultOf(column) : domains.checked(value, column));
         }
         return complete;
+    }
+
+    private Expr defaultOf(ColumnDescriptor column) {
+        return defaults.computeIfAbsent(
+                column, _ -> domains.checked(tableExpressions.defaultOf(column), column));
     }
 
     private List<Output> returning(

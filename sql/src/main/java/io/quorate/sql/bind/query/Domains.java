@@ -14,11 +14,16 @@ import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 
 /// Binds what domains ask of their values.
 public final class Domains {
     private final Binding binding;
+
+    /// Bound once for all rows of a statement.
+    private final IdentityHashMap<DomainType, List<BoundCheck>> boundChecks =
+            new IdentityHashMap<>(2);
 
     public Domains(Binding binding) {
         this.binding = binding;
@@ -35,6 +40,15 @@ public final class Domains {
         if (!domain.notNull() && domain.checks().isEmpty()) {
             return value;
         }
+        List<BoundCheck> checks = boundChecks.get(domain);
+        if (checks == null) {
+            checks = checksOf(domain);
+            boundChecks.put(domain, checks);
+        }
+        return new Expr.DomainValue(value, domain.name(), domain.notNull(), checks);
+    }
+
+    private List<BoundCheck> checksOf(DomainType domain) {
         List<CheckDescriptor> sorted = new ArrayList<>(domain.checks());
         sorted.sort(Comparator.comparing(CheckDescriptor::name));
         List<BoundCheck> checks = new ArrayList<>();
@@ -42,7 +56,7 @@ public final class Domains {
             Expression condition = Parser.parseExpression(check.expressionSql());
             checks.add(new BoundCheck(check.name(), condition(condition, domain.type())));
         }
-        return new Expr.DomainValue(value, domain.name(), domain.notNull(), checks);
+        return List.copyOf(checks);
     }
 
     /// A condition over a row of `VALUE` alone.

@@ -1,5 +1,6 @@
 package io.quorate.sql.exec.expression;
 
+import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Batching;
 import io.quorate.sql.exec.runtime.Evaluator;
@@ -77,7 +78,7 @@ public final class PlanCompiler {
             case PlanNode.TableScan scan -> scalar(scan.filter());
             case PlanNode.IndexScan scan -> access(scan.access(), scan.filter());
             case PlanNode.ViewScan scan -> scalar(scan.filter());
-            case PlanNode.Values values -> values.tuples().forEach(this::scalars);
+            case PlanNode.Values values -> values(values);
             case PlanNode.FunctionScan scan -> scalars(scan.calls());
             case PlanNode.Project project -> scalars(project.expressions());
             case PlanNode.ProjectSet project -> scalars(project.expressions());
@@ -111,6 +112,17 @@ public final class PlanCompiler {
         }
         if (effects == effectsBefore + 1) {
             withOneEffect.add(node);
+        }
+    }
+
+    /// Constants, of which there may be a million, need no evaluator.
+    private void values(PlanNode.Values values) {
+        for (List<Scalar> tuple : values.tuples()) {
+            for (Scalar cell : tuple) {
+                if (!(cell.expr() instanceof Expr.Constant)) {
+                    scalar(cell);
+                }
+            }
         }
     }
 

@@ -66,7 +66,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
         return switch (operator) {
             case Rel.Values values ->
                     new PlanNode.Values(
-                            values.rows().stream().map(builder::compileAll).toList(),
+                            values.mapCells(builder::compile),
                             List.copyOf(values.types()),
                             values.rows().size());
             case Rel.TableFunction function ->
