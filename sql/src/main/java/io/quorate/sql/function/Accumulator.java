@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The running state of one aggregate over one group. For one thread.
 public interface Accumulator {
     /// Takes the arguments of one row, nulls included: what to leave out is the aggregate's own
-    /// business.
+    /// business. It must not keep the array.
     void add(@Nullable Object[] arguments);
 
     /// Takes over what another accumulator of the same aggregate has seen, as if its rows followed

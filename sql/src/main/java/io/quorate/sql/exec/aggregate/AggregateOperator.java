@@ -63,13 +63,15 @@ public final class AggregateOperator implements Operator {
             all.add(new GroupTable(node, set, 0, parts, frame));
         }
         tables.addAll(all);
+        @Nullable Object[] values = new Object[groups.length];
+        input.reuseRows();
         input.open();
         try {
             for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
                 Cancellation.step();
-                @Nullable Object[] values = Evaluator.all(groups, frame, row);
-                for (GroupTable each : all) {
-                    each.add(values, row);
+                Evaluator.all(groups, frame, row, values);
+                for (int set = 0; set < all.size(); set++) {
+                    all.get(set).add(values, row);
                 }
             }
         } finally {

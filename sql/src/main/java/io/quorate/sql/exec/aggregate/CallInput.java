@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 final class CallInput {
     private final PlanNode.GroupedCall grouped;
     private final Evaluator[] arguments;
+    private final @Nullable Object[] values;
     private final @Nullable Evaluator filter;
     private final Frame frame;
 
     CallInput(PlanNode.GroupedCall grouped, Frame frame) {
         this.grouped = grouped;
         this.arguments = frame.evaluators(grouped.arguments());
+        this.values = new Object[arguments.length];
         this.filter = frame.optionalEvaluator(grouped.filter());
         this.frame = frame;
     }
@@ -28,8 +30,9 @@ final class CallInput {
         return filter == null || filter.holds(frame, row);
     }
 
+    /// Valid until the next call.
     @Nullable Object[] arguments(@Nullable Object[] row) {
-        return Evaluator.all(arguments, frame, row);
+        return Evaluator.all(arguments, frame, row, values);
     }
 
     Accumulator newAccumulator() {

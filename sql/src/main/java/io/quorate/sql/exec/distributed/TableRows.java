@@ -15,18 +15,24 @@ import org.jspecify.annotations.Nullable;
 final class TableRows implements RowSource {
     private final ProgramCursor pieces;
     private final List<SqlType> types;
-    private final List<Integer> positions;
+    private final int[] positions;
     private final int width;
     private @Nullable FragmentResult rows;
     private int row;
+    private @Nullable Object @Nullable [] reused;
 
     /// @param types of the columns that the regions give
     /// @param positions of these columns in rows of this width
     TableRows(ProgramCursor pieces, List<SqlType> types, List<Integer> positions, int width) {
         this.pieces = pieces;
         this.types = types;
-        this.positions = positions;
+        this.positions = positions.stream().mapToInt(Integer::intValue).toArray();
         this.width = width;
+    }
+
+    @Override
+    public void reuseRows() {
+        reused = new Object[width];
     }
 
     @Override
@@ -39,9 +45,9 @@ final class TableRows implements RowSource {
             rows = read(piece.result());
             row = 0;
         }
-        @Nullable Object[] values = new Object[width];
-        for (int i = 0; i < positions.size(); i++) {
-            values[positions.get(i)] = rows.columns()[i].get(row);
+        @Nullable Object[] values = reused == null ? new Object[width] : reused;
+        for (int i = 0; i < positions.length; i++) {
+            values[positions[i]] = rows.columns()[i].get(row);
         }
         row++;
         return values;

@@ -91,6 +91,10 @@ abstract class JoinOperator implements Operator {
 
     private boolean leftMatched;
     private int unmatched;
+    private boolean reusesRows;
+
+    /// The last joined row, if nobody else keeps it.
+    private @Nullable Object @Nullable [] spare;
 
     JoinOperator(
             PlanNode node,
@@ -153,7 +157,16 @@ abstract class JoinOperator implements Operator {
     }
 
     @Override
+    public void reuseRows() {
+        reusesRows = true;
+    }
+
+    @Override
     public void open() {
+        // Those two return the left rows themselves.
+        if (reusesRows || (kind != JoinKind.SEMI && kind != JoinKind.ANTI)) {
+            left.reuseRows();
+        }
         memory = frame.run().workspace().spillable();
         right.open();
         try {
@@ -464,8 +477,12 @@ abstract class JoinOperator implements Operator {
         while (candidate >= 0) {
             int right = candidate;
             candidate = following(right);
-            @Nullable Object[] both = held.behind(current, right);
-            Cancellation.step();
+            @Nullable Object[] both = held.behind(current, right, spare);
+            spare = both;
+            if (candidate >= 0) {
+                // The left row was a step itself.
+                Cancellation.step();
+            }
             if (condition != null && !condition.holds(frame, both)) {
                 continue;
             }
@@ -476,6 +493,7 @@ abstract class JoinOperator implements Operator {
             }
             switch (kind) {
                 case INNER, LEFT, RIGHT, FULL -> {
+                    spare = reusesRows ? both : null;
                     return both;
                 }
                 case SEMI -> {

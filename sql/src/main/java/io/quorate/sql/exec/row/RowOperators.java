@@ -44,7 +44,11 @@ public final class RowOperators {
             @Nullable Object[] row = new Object[tuple.size()];
             long bytes = 0;
             for (int i = 0; i < row.length; i++) {
-                row[i] = frame.evaluate(tuple.get(i), Evaluator.NO_ROW);
+                Scalar cell = tuple.get(i);
+                row[i] =
+                        cell.expr() instanceof Expr.Constant constant
+                                ? constant.value()
+                                : frame.evaluate(cell, Evaluator.NO_ROW);
                 bytes += ValueSize.estimate(row[i]);
                 StatementMemory.need(bytes);
             }
@@ -61,6 +65,7 @@ public final class RowOperators {
         private final PlanNode.Project node;
         private final Evaluator[] expressions;
         private final Frame frame;
+        private @Nullable Object @Nullable [] reused;
 
         public ProjectOperator(Operator input, PlanNode.Project node, Frame frame) {
             this.input = input;
@@ -85,14 +90,27 @@ public final class RowOperators {
         }
 
         @Override
+        public void reuseRows() {
+            reused = new Object[expressions.length];
+        }
+
+        @Override
         public void open() {
+            input.reuseRows();
             input.open();
         }
 
         @Override
         public @Nullable Object @Nullable [] next() {
             @Nullable Object[] row = input.next();
-            return row == null ? null : Evaluator.all(expressions, frame, row);
+            if (row == null) {
+                return null;
+            }
+            return Evaluator.all(
+                    expressions,
+                    frame,
+                    row,
+                    reused == null ? new Object[expressions.length] : reused);
         }
 
         @Override
@@ -124,6 +142,11 @@ public final class RowOperators {
         @Override
         public void expect(int rows) {
             input.expect(rows);
+        }
+
+        @Override
+        public void reuseRows() {
+            input.reuseRows();
         }
 
         @Override

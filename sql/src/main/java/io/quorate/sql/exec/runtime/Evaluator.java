@@ -18,7 +18,15 @@ public interface Evaluator {
 
     /// The values of all, over one row. Large ones count as statement memory while the rest is computed.
     static @Nullable Object[] all(Evaluator[] evaluators, Frame frame, @Nullable Object[] row) {
-        @Nullable Object[] values = new Object[evaluators.length];
+        return all(evaluators, frame, row, new Object[evaluators.length]);
+    }
+
+    /// As [#all(Evaluator[], Frame, Object[])], into `values`, which it returns.
+    static @Nullable Object[] all(
+            Evaluator[] evaluators,
+            Frame frame,
+            @Nullable Object[] row,
+            @Nullable Object[] values) {
         long pinnedBytes = 0;
         long uncountedBytes = 0;
         try {

@@ -34,6 +34,11 @@ public final class MeasuredOperator implements Operator {
     }
 
     @Override
+    public void reuseRows() {
+        inner.reuseRows();
+    }
+
+    @Override
     public void open() {
         count.addRun();
         long start = meter.nowNanos();

@@ -37,6 +37,7 @@ public final class GatherOperator implements Operator {
 
     private @Nullable FragmentResult rows;
     private int row;
+    private @Nullable Object @Nullable [] reused;
 
     /// The table's first rows, while they are read directly.
     private @Nullable RowCursor probe;
@@ -69,6 +70,11 @@ public final class GatherOperator implements Operator {
     @Override
     public void expect(int rows) {
         expectedRows = rows;
+    }
+
+    @Override
+    public void reuseRows() {
+        reused = new Object[width];
     }
 
     @Override
@@ -153,7 +159,7 @@ public final class GatherOperator implements Operator {
     }
 
     private @Nullable Object[] row(Column[] columns, int number) {
-        @Nullable Object[] values = new Object[width];
+        @Nullable Object[] values = reused == null ? new Object[width] : reused;
         for (int i = 0; i < positions.length; i++) {
             values[positions[i]] = columns[i].get(number);
         }

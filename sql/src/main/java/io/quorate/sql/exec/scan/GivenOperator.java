@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class GivenOperator implements Operator {
     private GivenRows origin;
     private @Nullable RowSource rows;
+    private boolean reusesRows;
 
     public GivenOperator(GivenRows origin) {
         this.origin = origin;
@@ -22,8 +23,16 @@ public final class GivenOperator implements Operator {
     }
 
     @Override
+    public void reuseRows() {
+        reusesRows = true;
+    }
+
+    @Override
     public void open() {
         rows = origin.open();
+        if (reusesRows) {
+            rows.reuseRows();
+        }
     }
 
     @Override

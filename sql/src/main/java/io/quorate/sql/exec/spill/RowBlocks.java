@@ -78,16 +78,21 @@ public final class RowBlocks {
 
     /// Other values, and then those of the row.
     public @Nullable Object[] behind(@Nullable Object[] others, int number) {
+        return behind(others, number, null);
+    }
+
+    /// @param spare an earlier result for as many other values, which is overwritten; null for a new array
+    public @Nullable Object[] behind(
+            @Nullable Object[] others, int number, @Nullable Object @Nullable [] spare) {
+        @Nullable Object[] both =
+                spare == null ? new Object[others.length + layout.width()] : spare;
+        System.arraycopy(others, 0, both, 0, others.length);
         if (number < FIRST_ROWS) {
-            @Nullable Object[] row = firstRow(number);
-            @Nullable Object[] both = new Object[others.length + row.length];
-            System.arraycopy(others, 0, both, 0, others.length);
-            System.arraycopy(row, 0, both, others.length, row.length);
-            return both;
+            System.arraycopy(firstRow(number), 0, both, others.length, layout.width());
+        } else {
+            blocks.get((number - FIRST_ROWS) / BLOCK_ROWS)
+                    .copy(number % BLOCK_ROWS, both, others.length);
         }
-        @Nullable Object[] both = Arrays.copyOf(others, others.length + layout.width());
-        blocks.get((number - FIRST_ROWS) / BLOCK_ROWS)
-                .copy(number % BLOCK_ROWS, both, others.length);
         return both;
     }
 

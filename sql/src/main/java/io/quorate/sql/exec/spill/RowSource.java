@@ -7,6 +7,9 @@ public interface RowSource extends AutoCloseable {
     /// Null after the last.
     @Nullable Object @Nullable [] next();
 
+    /// Allows [#next] to return the same array each time.
+    default void reuseRows() {}
+
     /// May be called again.
     @Override
     void close();

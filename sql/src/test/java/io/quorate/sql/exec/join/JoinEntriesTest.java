@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinEntriesTest {
     private static final int ROWS = 5_000;
@@ -41,6 +43,35 @@ class JoinEntriesTest {
             table.forEach(numbers::add);
             assertThat(numbers).hasSize(table.count()).hasSameElementsAs(expected.keySet());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {Long.MIN_VALUE, -50, 1, Long.MAX_VALUE - 98})
+    void numbersThatLieCloseTogetherAreFoundAndNoOthers(long least) {
+        NumberedEntries table = new NumberedEntries();
+        for (int row = 0; row < 50; row++) {
+            table.add(least + 2L * row, row);
+        }
+        for (int distance = -300; distance < 300; distance++) {
+            boolean isThere = distance >= 0 && distance < 100 && distance % 2 == 0;
+            assertThat(table.last(least + distance)).isEqualTo(isThere ? distance / 2 : -1);
+        }
+        assertThat(table.last(least + Long.MIN_VALUE)).isEqualTo(-1);
+        assertThat(table.last(least + (1L << 32))).isEqualTo(-1);
+        List<Long> numbers = new ArrayList<>();
+        table.forEach(numbers::add);
+        assertThat(numbers).hasSize(50).contains(least, least + 98);
+    }
+
+    @Test
+    void theTwoExtremeNumbersAreNotCloseTogether() {
+        NumberedEntries table = new NumberedEntries();
+        assertThat(table.last(0)).isEqualTo(-1);
+        table.add(Long.MIN_VALUE, 0);
+        table.add(Long.MAX_VALUE, 1);
+        assertThat(table.last(Long.MIN_VALUE)).isZero();
+        assertThat(table.last(Long.MAX_VALUE)).isOne();
+        assertThat(table.last(0)).isEqualTo(-1);
     }
 
     @Test
