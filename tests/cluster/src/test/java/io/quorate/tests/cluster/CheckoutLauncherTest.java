@@ -24,11 +24,8 @@ final class CheckoutLauncherTest {
             """;
     private static final String JAVA =
             """
-            while [ "$1" != -cp ]; do
-              case $1 in -XX:AOTCacheOutput=*) touch "${1#*=}" ;; esac
-              shift
-            done
-            echo "runs $(cat "${2%?}quorate-server.jar")"
+            case $* in *AOTMode=create*) touch cache ;; esac
+            echo "runs $(cat "$CLASSPATH")"
             """;
 
     private Path checkout;

@@ -1,5 +1,4 @@
--- What the first statements of a user are like. Runs twice, so it clears away first what it makes.
-DROP TABLE IF EXISTS purchase, customer;
+-- Typical first statements of a user.
 CREATE TABLE customer (id int PRIMARY KEY, name text NOT NULL, since date DEFAULT current_date);
 CREATE TABLE purchase (
     id bigserial PRIMARY KEY,

@@ -1,0 +1,149 @@
+package io.quorate.server.training;
+
+import io.quorate.common.env.MachineEnv.Halt;
+import io.quorate.server.node.QuorateNode;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs typical first statements and then concurrent transactions on three nodes. It may run unattended on a shared
+/// machine, so the superuser has a random password and the cluster a random id.
+public final class TrainingRun {
+    private static final Logger log = LoggerFactory.getLogger(TrainingRun.class);
+    private static final int NODES = 3;
+
+    /// On a busy machine the nodes can lose their leaders. More failed rounds than this end the run.
+    private static final int FAILURES_MAX = 100;
+
+    /// Lost connections, conflicts, a lack of resources, and unavailable nodes.
+    private static final String TRANSIENT_STATES = "(08|40|53|57)...";
+
+    /// One client for each: the ways in which drivers send statements.
+    private static final List<Protocol> PROTOCOLS =
+            List.of(
+                    new Protocol("prepareThreshold=1&binaryTransfer=false", false),
+                    new Protocol("prepareThreshold=1&binaryTransfer=false", false),
+                    new Protocol("prepareThreshold=1&binaryTransfer=false", false),
+                    new Protocol("prepareThreshold=1", true),
+                    new Protocol("prepareThreshold=0", false),
+                    new Protocol("preferQueryMode=simple", false));
+
+    private final String password = UUID.randomUUID().toString();
+    private final long clusterId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+    private final AtomicInteger failures = new AtomicInteger();
+    private final Halt onHalt;
+    private final Consumer<QuorateNode> awaitReady;
+
+    private record Protocol(String urlOptions, boolean isTyped) {}
+
+    public TrainingRun(Halt onHalt, Consumer<QuorateNode> awaitReady) {
+        this.onHalt = onHalt;
+        this.awaitReady = awaitReady;
+    }
+
+    /// @param data an empty directory
+    /// @param rounds of `load.sql`, by all clients together
+    public void run(Path data, int rounds)
+            throws SQLException, InterruptedException, ExecutionException {
+        try (TcpCluster cluster = new TcpCluster(NODES, data, clusterId, onHalt)) {
+            for (QuorateNode node : cluster.nodes()) {
+                node.setInitialPassword(password, false);
+                node.listen(TcpCluster.loopback(0));
+            }
+            cluster.nodes().forEach(awaitReady);
+            List<Integer> ports = cluster.nodes().stream().map(QuorateNode::port).toList();
+            try (Connection connection = connect(ports.getFirst(), "")) {
+                runScript(connection, "first-statements.sql");
+                readMetadata(connection.getMetaData());
+                runScript(connection, "load-tables.sql");
+            }
+            runLoad(ports, rounds);
+        }
+    }
+
+    private void runLoad(List<Integer> ports, int rounds)
+            throws InterruptedException, ExecutionException {
+        AtomicInteger roundsLeft = new AtomicInteger(rounds);
+        List<Callable<Integer>> clients = new ArrayList<>();
+        for (Protocol protocol : PROTOCOLS) {
+            int port = ports.get(clients.size() % NODES);
+            clients.add(() -> runClient(port, protocol, roundsLeft));
+        }
+        int completed = 0;
+        try (ExecutorService threads = Executors.newFixedThreadPool(clients.size())) {
+            for (Future<Integer> client : threads.invokeAll(clients)) {
+                completed += client.get();
+            }
+        }
+        log.info("training ended rounds={} failures={}", completed, failures.get());
+    }
+
+    /// Returns the number of rounds that it completed.
+    private int runClient(int port, Protocol protocol, AtomicInteger roundsLeft)
+            throws SQLException {
+        int completed = 0;
+        while (roundsLeft.get() > 0) {
+            try (Connection connection = connect(port, protocol.urlOptions())) {
+                LoadClient client =
+                        new LoadClient(connection, protocol.isTyped(), System.nanoTime());
+                for (; roundsLeft.getAndDecrement() > 0; completed++) {
+                    client.runRound();
+                }
+            } catch (SQLException error) {
+                boolean isTransient = String.valueOf(error.getSQLState()).matches(TRANSIENT_STATES);
+                if (!isTransient || failures.incrementAndGet() > FAILURES_MAX) {
+                    roundsLeft.set(0);
+                    throw error;
+                }
+                log.warn("training round failed reason=\"{}\"", error.getMessage());
+            }
+        }
+        return completed;
+    }
+
+    private Connection connect(int port, String urlOptions) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + port + "/quorate?" + urlOptions,
+                "quorate",
+                password);
+    }
+
+    private static void runScript(Connection connection, String name) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : Scripts.statements(name)) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private static void readMetadata(DatabaseMetaData database) throws SQLException {
+        readAll(database.getTables(null, "public", "%", null));
+        readAll(database.getColumns(null, "public", "%", "%"));
+        readAll(database.getIndexInfo(null, "public", "purchase", false, false));
+    }
+
+    private static void readAll(ResultSet rows) throws SQLException {
+        try (rows) {
+            while (rows.next()) {
+                rows.getString(1);
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/// The AOT training run: throwaway clusters under a typical load, from which the JVM records classes and method profiles.
+@NullMarked
+package io.quorate.server.training;
+
+import org.jspecify.annotations.NullMarked;
