@@ -2,8 +2,17 @@
 # Standard OLTP workloads on Quorate, in one process and in three, each alternating with PostgreSQL with two
 # synchronous standbys. Prints Markdown, with progress on stderr, and fails if a statement or a check of the data does.
 #
-#   bench/oltp.sh          measures; about 35 minutes by default
+#   bench/oltp.sh          measures; over an hour by default
 #   bench/oltp.sh serve    starts the servers of the first topology, prints their ports, and waits for Ctrl-C
+#
+# TOPOLOGIES, by default all:
+#   one          three nodes in one process, clients on all nodes
+#   three        three processes, clients on all nodes
+#   leading      three processes, clients on the node that leads most of the workload's regions
+#   scattered    three processes, clients on all nodes, tables and indexes split and scattered by hand
+#
+# Quorate is restarted before each workload that has a rate. Its first minute, seconds 10 to 40, is reported beside
+# the warm rate. `three` and `leading` share their processes and warm-up.
 #
 # WORKLOADS, by default the first seven:
 #   point_select read_only read_write write_only insert    sysbench's oltp_* scripts
@@ -14,13 +23,14 @@
 #   churn        a job queue and a hot counter, half of the clients each: the last minute against the second
 #   load         `pgbench -i`, and Quorate's resident memory, which includes what earlier workloads left
 #
-#   TOPOLOGIES="one three"    POSTGRES=yes    ROUNDS=5    SECONDS_PER_RUN=5    WARM_UP_SECONDS=120 (at most, each)
+#   POSTGRES=yes    ROUNDS=5    SECONDS_PER_RUN=5    FIRST_MINUTE_FROM=10    FIRST_MINUTE_TO=40
+#   WARM_UP_SECONDS=120 (at most, after each first minute)
 #   CLIENTS=12    TABLES=4    TABLE_ROWS=100000    SCALE=10    TPCC_CLIENTS=8    WAREHOUSES=2    TPCC_SHRINK=1
 #   BANK_MODE=both (on Quorate)    CHURN_MINUTES=15    MINUTE_SECONDS=60    LOAD_SCALE=100
 #
 # To measure again cheaply:
 #   KEEP_DATA=DIR         keeps all servers' data in DIR/quorate-bench for the next run, also of another build
-#   NODE_PORTS="1 2 3"    uses these running Quorate nodes, and
+#   NODE_PORTS="1 2 3"    uses these running Quorate nodes, in the order of their ids, without a first minute, and
 #   PG_PORTS="1 2 3"      this running PostgreSQL, primary first: on 127.0.0.1, with user and database `quorate`
 #   LOAD=missing          loads the tables that no earlier run has loaded at this size; or `always`, or `never`
 #   QUORATE=COMMAND       the build to measure; CLIENT=COMMAND is the build that runs tpcc-like and bank
@@ -34,13 +44,16 @@ oltp() { python3 -B bench/oltp "$@"; }
 
 action=${1:-measure}
 postgres=${POSTGRES:-yes}
-read -ra topologies <<<"${TOPOLOGIES:-${TOPOLOGY:-one three}}"
+read -ra topologies <<<"${TOPOLOGIES:-${TOPOLOGY:-one three leading scattered}}"
 [[ $# -le 1 && $action =~ ^(measure|serve)$ ]] || refuse "the only argument is serve; the head of this file lists the variables"
 [[ $postgres =~ ^(yes|no)$ ]] || refuse "POSTGRES is yes or no"
-[[ ${topologies[*]} =~ ^(one|three|one three|three one)$ ]] || refuse "TOPOLOGIES lists one, three or both"
 if [ -n "${NODE_PORTS:-}" ]; then
   [ -z "${TOPOLOGIES:-}" ] || refuse "the nodes at NODE_PORTS have their topology; leave out TOPOLOGIES"
-  topologies=(running)
+  clusters=(running)
+else
+  # Each entry is a cluster, as the list of the topologies that are measured on it.
+  lines=$(oltp clusters "${topologies[@]}")
+  mapfile -t clusters <<<"$lines"
 fi
 oltp validate
 
@@ -63,21 +76,36 @@ if [ "$postgres" = yes ]; then
   if [ -z "$pg_ports" ]; then
     start_postgres
     pg_ports="$pg_port $((pg_port + 1)) $((pg_port + 2))"
-    if [ -z "$kept" ] && [ "$action" = measure ] && [ "${#topologies[@]}" = 2 ]; then restore_postgres=yes; fi
+    if [ -z "$kept" ] && [ "$action" = measure ] && [ "${#clusters[@]}" -gt 1 ]; then restore_postgres=yes; fi
   fi
 fi
 if [ "$action" = measure ]; then oltp load "$pg_ports"; fi
 if [ "$restore_postgres" = yes ]; then ask "$pg_port" postgres "create database loaded template quorate"; fi
 
+measure_cluster() {
+  local workload processes
+  oltp load "$node_ports" || return
+  for workload in $(oltp workloads); do
+    processes=running
+    if [ "$cluster" != running ] && oltp has-rate "$workload"; then
+      restart_quorate
+      processes=fresh
+    fi
+    oltp measure "$workload" "$cluster" "$processes" "$node_ports" "$pg_ports" "$results" || return
+  done
+}
+
 status=0
-for topology in "${topologies[@]}"; do
-  # The second cluster begins with freshly loaded tables, so PostgreSQL does too.
-  if [ "$restore_postgres" = yes ] && [ "$topology" != "${topologies[0]}" ]; then
+for cluster in "${clusters[@]}"; do
+  # Each cluster begins with freshly loaded tables, so PostgreSQL does too.
+  if [ "$restore_postgres" = yes ] && [ "$cluster" != "${clusters[0]}" ]; then
     ask "$pg_port" postgres "drop database quorate"
     ask "$pg_port" postgres "create database quorate template loaded"
   fi
   node_ports=${NODE_PORTS:-}
   if [ -z "$node_ports" ]; then
+    topology=${cluster%% *} q_folder=$work
+    if [ "$cluster" = scattered ]; then q_folder=$work/scattered; fi # its splits are permanent
     start_quorate
     node_ports="$q_port $((q_port + 1)) $((q_port + 2))"
   fi
@@ -86,8 +114,8 @@ for topology in "${topologies[@]}"; do
     echo "Serving; Ctrl-C or \`kill $$\` stops the servers." >&2
     while sleep 1; do :; done
   fi
-  if ! { oltp load "$node_ports" && oltp measure "$node_ports" "$pg_ports" "$results"; }; then
-    if [ -z "${NODE_PORTS:-}" ]; then tail -n 20 "$work"/q*.log >&2; fi
+  if ! measure_cluster; then
+    if [ -z "${NODE_PORTS:-}" ]; then tail -n 20 "$q_folder"/q*.log >&2; fi
     status=1
     break
   fi

@@ -11,6 +11,7 @@ quorate=${QUORATE:-./quorate} # or the command of another build
 
 work=${kept:-$(mktemp -d "${TMPDIR:-/tmp}/quorate-bench.XXXXXX")}
 chmod 755 "$work"
+q_folder=$work # of Quorate's data and logs
 started=()
 
 as_postgres() { # PostgreSQL refuses to run as root
@@ -109,19 +110,30 @@ start_postgres() {
 start_node() { # number; of three processes
   local first=${peer_port:-$((q_port + 3))} # a script sets peer_port to put a proxy between the nodes
   local peers=1=127.0.0.1:$first,2=127.0.0.1:$((first + 1)),3=127.0.0.1:$((first + 2))
-  "$quorate" node --id "$1" --data "$work/q$1" --listen "127.0.0.1:$((q_port + 2 + $1))" \
-    --peers "$peers" --pg-port "$((q_port + $1 - 1))" >"$work/q$1.log" 2>&1 &
+  "$quorate" node --id "$1" --data "$q_folder/q$1" --listen "127.0.0.1:$((q_port + 2 + $1))" \
+    --peers "$peers" --pg-port "$((q_port + $1 - 1))" >"$q_folder/q$1.log" 2>&1 &
   disown # one that is killed is no news
   started+=($!)
 }
 
 start_quorate() {
+  mkdir -p "$q_folder"
+  if [ -z "${kept:-}" ] || [ ! -e "$q_folder/q.port" ]; then free_ports 6 >"$q_folder/q.port"; fi
+  q_port=$(<"$q_folder/q.port")
+  # Builds and trains on first use, so that neither happens during a measurement.
+  QUORATE_AOT=${QUORATE_AOT:-wait} "$quorate" --version >/dev/null
+  launch_quorate
+}
+
+restart_quorate() {
+  stop_quorate
+  launch_quorate
+}
+
+launch_quorate() {
   local n pid
-  if [ -z "${kept:-}" ] || [ ! -e "$work/q.port" ]; then free_ports 6 >"$work/q.port"; fi
-  q_port=$(<"$work/q.port")
-  "$quorate" --version >/dev/null # builds on first use
   if [ "$topology" = one ]; then
-    "$quorate" start --data "$work/q" --pg-port "$q_port" >"$work/q.log" 2>&1 &
+    "$quorate" start --data "$q_folder/q" --pg-port "$q_port" >"$q_folder/q.log" 2>&1 &
     started+=($!)
   else
     for n in 1 2 3; do start_node "$n"; done
@@ -129,7 +141,7 @@ start_quorate() {
   for n in 0 1 2; do
     until ask "$((q_port + n))" quorate "select 1" >/dev/null 2>&1; do
       for pid in "${started[@]}"; do
-        kill -0 "$pid" || { cat "$work"/q*.log >&2; exit 1; }
+        kill -0 "$pid" || { cat "$q_folder"/q*.log >&2; exit 1; }
       done
       sleep 0.2
     done

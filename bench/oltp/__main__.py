@@ -1,6 +1,7 @@
 """The steps of bench/oltp.sh, which starts and stops the servers. Ports are lists; an empty one means no system.
 
-    validate | load PORTS | measure NODE_PORTS PG_PORTS RESULTS | report RESULTS
+    validate | clusters TOPOLOGY... | workloads | has-rate WORKLOAD | load PORTS | report RESULTS
+    measure WORKLOAD TOPOLOGIES fresh|running NODE_PORTS PG_PORTS RESULTS
 """
 
 import json
@@ -15,6 +16,7 @@ import clients
 import datasets
 import scenarios
 import settings
+import topologies
 from clients import Sample
 from report import Record, Report
 from scenarios import Figure
@@ -55,36 +57,59 @@ def load(ports: str) -> None:
             progress(f"{system.name}: loaded {dataset.name} in {time.monotonic() - start:.0f} s")
 
 
-def measure(node_ports: str, pg_ports: str, results: str) -> None:
-    """Appends a workload's figures to the results once its data has passed the checks."""
-    systems = [System(ports) for ports in (pg_ports, node_ports) if ports]
-    if not systems[-1].is_quorate or any(system.is_quorate for system in systems[:-1]):
+def measure(workload: str, cluster: str, processes: str, node_ports: str, pg_ports: str, results: str) -> None:
+    """Appends the workload's figures to the results once its data has passed the checks."""
+    if cluster == "scattered" and workload not in datasets.OF_WORKLOAD:
+        return  # it makes its own tables, so they would not be scattered
+    quorate = System(node_ports)
+    others = [System(pg_ports)] if pg_ports else []
+    if not quorate.is_quorate or any(system.is_quorate for system in others):
         raise Failure("NODE_PORTS must be Quorate's and PG_PORTS PostgreSQL's")
-    processes = len(systems[-1].pids)
-    topology = {1: "one process", 3: "three processes"}.get(processes, f"{processes} processes")
-    for workload in settings.WORKLOADS:
-        records = []
-        for system, figures in rounds(workload, systems):
-            records += [Record(topology, workload, system.name, *figure) for figure in figures]
-            progress(f"{topology}, {workload}, {system.name}: "
-                     + "; ".join(f"{figure.label} {round(figure.value, 2)}" for figure in figures))
-        if workload in datasets.OF_WORKLOAD:
-            for system in systems:
-                datasets.OF_WORKLOAD[workload].check(system)
-        with open(results, "a", encoding="utf-8") as file:
-            file.writelines(json.dumps(record) + "\n" for record in records)
+    records = []
+    for topology, system, figures in rounds(workload, cluster.split(), processes == "fresh", quorate, others):
+        title = topologies.title(topology, quorate)
+        records += [Record(title, workload, system.name, *figure) for figure in figures]
+        progress(f"{title}, {workload}, {system.name}: "
+                 + "; ".join(f"{figure.label} {round(figure.value, 2)}" for figure in figures))
+    if workload in datasets.OF_WORKLOAD:
+        for system in (*others, quorate):
+            datasets.OF_WORKLOAD[workload].check(system)
+    with open(results, "a", encoding="utf-8") as file:
+        file.writelines(json.dumps(record) + "\n" for record in records)
 
 
-def rounds(workload: str, systems: list[System]) -> Iterator[tuple[System, list[Figure]]]:
+def rounds(workload: str, names: list[str], is_fresh: bool, quorate: System,
+           others: list[System]) -> Iterator[tuple[str, System, list[Figure]]]:
+    """The first of the named topologies has the first minute and the scenarios."""
+    first = names[0]
+
+    def arranged(topology: str) -> System:
+        return topologies.arrange(topology, quorate, datasets.OF_WORKLOAD.get(workload))
+
     if workload in SCENARIOS:
         scenario, count = SCENARIOS[workload]
-        yield from ((system, scenario(system, n)) for n in range(count) for system in systems)
+        for n in range(count):
+            yield from ((first, system, scenario(system, n)) for system in (*others, arranged(first)))
         return
-    for system in reversed(systems):
-        yield system, [Figure("warm-up s", warm_up(workload, system), "not compared")]
+    if is_fresh:
+        yield first, quorate, first_minute(workload, arranged(first))
+    for topology in names:
+        yield topology, quorate, [Figure("warm-up s", warm_up(workload, arranged(topology)), "not compared")]
+    for system in others:
+        yield first, system, [Figure("warm-up s", warm_up(workload, system), "not compared")]
     for _ in range(settings.ROUNDS):
-        for system in systems:
-            yield system, figures_of(RATES[workload](system, settings.SECONDS))
+        for system in others:
+            figures = figures_of(RATES[workload](system, settings.SECONDS))
+            yield from ((topology, system, figures) for topology in names)
+        for topology in names:
+            yield topology, quorate, figures_of(RATES[workload](arranged(topology), settings.SECONDS))
+
+
+def first_minute(workload: str, system: System) -> list[Figure]:
+    RATES[workload](system, settings.FIRST_MINUTE_FROM)
+    sample = RATES[workload](system, settings.FIRST_MINUTE_TO - settings.FIRST_MINUTE_FROM)
+    return [Figure(f"first minute {figure.label}", figure.value, "not compared")
+            for figure in figures_of(sample) if figure.label in ("tps", "CPU µs", "JIT cores", "other load")]
 
 
 def warm_up(workload: str, system: System) -> int:
@@ -110,6 +135,7 @@ def figures_of(sample: Sample) -> list[Figure]:
         **{name: count / sample.transactions for name, count in usage.counters.items()},
         "transactions": sample.transactions,
         "retries": sample.retries,
+        "JIT cores": usage.compiler_seconds / usage.seconds,
         "other load": usage.other_cpu_seconds / usage.seconds,
     }
     return [Figure("tps", sample.per_second, "higher"),
@@ -126,7 +152,15 @@ def progress(line: str) -> None:
     print(line, file=sys.stderr, flush=True)
 
 
-STEPS: dict[str, Callable[..., None]] = {"validate": validate, "load": load, "measure": measure, "report": report}
+STEPS: dict[str, Callable[..., None]] = {
+    "validate": validate,
+    "clusters": lambda *names: print(*map(" ".join, topologies.clusters(list(names))), sep="\n"),
+    "workloads": lambda: print(*settings.WORKLOADS),
+    "has-rate": lambda workload: sys.exit(0 if workload in RATES else 1),
+    "load": load,
+    "measure": measure,
+    "report": report,
+}
 
 if __name__ == "__main__":
     try:

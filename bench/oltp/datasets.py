@@ -13,6 +13,7 @@ SYSBENCH_TABLES = [f"sbtest{n}" for n in range(1, settings.TABLES + 1)]
 class Dataset(NamedTuple):
     name: str
     size: str
+    table_prefix: str
     load: Callable[[System], None]
     check: Callable[[System], None]
 
@@ -20,6 +21,10 @@ class Dataset(NamedTuple):
         """`bench_loaded` has a row for each dataset whose load has finished."""
         system.sql("create table if not exists bench_loaded (name text primary key, size text not null)")
         return system.sql(f"select size from bench_loaded where name = '{self.name}'") == self.size
+
+    def tables(self, system: System) -> list[str]:
+        names = system.sql("select tablename from pg_tables where schemaname = 'public' order by 1").split()
+        return [name for name in names if name.startswith(self.table_prefix)]
 
     def replace(self, system: System) -> None:
         system.sql(f"delete from bench_loaded where name = '{self.name}'")
@@ -57,12 +62,12 @@ def _check_tpcc(system: System) -> None:
     clients.run_tool(system, "tpcc", "check")
 
 
-SYSBENCH = Dataset("sysbench", f"{settings.TABLES} tables of {settings.TABLE_ROWS:,} rows",
+SYSBENCH = Dataset("sysbench", f"{settings.TABLES} tables of {settings.TABLE_ROWS:,} rows", "sbtest",
                    _load_sysbench, _check_sysbench)
-PGBENCH = Dataset("pgbench", f"scale {settings.SCALE}", _load_pgbench, _check_pgbench)
+PGBENCH = Dataset("pgbench", f"scale {settings.SCALE}", "pgbench_", _load_pgbench, _check_pgbench)
 TPCC = Dataset("tpcc-like", f"{settings.WAREHOUSES} warehouses"
                + (f" at 1/{settings.TPCC_SHRINK} of their size" if settings.TPCC_SHRINK > 1 else ""),
-               _load_tpcc, _check_tpcc)
+               "tpcc_", _load_tpcc, _check_tpcc)
 
 OF_WORKLOAD = dict.fromkeys(settings.STANDARD, SYSBENCH) | {"tpcb-like": PGBENCH, "tpcc-like": TPCC}
 NEEDED = list(dict.fromkeys(OF_WORKLOAD[name] for name in settings.WORKLOADS if name in OF_WORKLOAD))

@@ -37,10 +37,12 @@ class Report:
         if rates:
             parts += ["### Transactions per second",
                       self._comparison([self._compared(name, name, "tps") for name in rates] + self._mean()),
+                      *self._first_minute(rates),
                       "### Latency and cost per transaction", self._costs(rates),
                       "CPU time is that of all server processes, standbys included. Calls and one-way messages go "
                       "from one node to another; fsyncs are those of the three Raft logs. Retries are the errors "
-                      "after which a client tried again, in all rounds together. Other load is the most CPU that "
+                      "after which a client tried again, in all rounds together. JIT cores is the CPU that the "
+                      "compiler threads used; above 0.15, the rate is not yet the warm one. Other load is the most CPU that "
                       "neither the measured server nor its clients used in a round, in cores."]
         if others:
             parts += ["### Further workloads",
@@ -50,8 +52,8 @@ class Report:
     def _method(self) -> str:
         sizes = "".join(f" {dataset.name}: {dataset.size}." for dataset in datasets.NEEDED)
         return (f"{len(os.sched_getaffinity(0))} cores. Medians of {settings.ROUNDS} rounds of {settings.SECONDS} s "
-                f"after a warm-up until the JIT is nearly idle, of at most {settings.WARM_UP_SECONDS} s. "
-                f"{settings.CLIENTS} clients "
+                "after the first minute and a warm-up until the JIT is nearly idle, of at most "
+                f"{settings.WARM_UP_SECONDS} s. {settings.CLIENTS} clients "
                 f"({settings.TPCC_CLIENTS} for tpcc-like, which is not a TPC result).{sizes} "
                 "A ratio above 1 means that Quorate is faster.")
 
@@ -82,21 +84,36 @@ class Report:
             row += ["", "", f"**{_number(median)}**", _number(lowest)]
         return [row]
 
-    def _costs(self, workloads: list[str]) -> str:
-        medians = ("p99 ms", "CPU µs", "calls", "messages", "fsyncs", "warm-up s")
-        head = ["", "System"]
-        for topology in self._topologies:
-            head += [f"{topology.capitalize()}: {medians[0]}", *medians[1:], "retries", "other load"]
+    def _first_minute(self, workloads: list[str]) -> list[str]:
         rows = []
-        for workload in workloads:
-            for system in reversed(self._systems):
-                row = [workload if system == QUORATE else "", system]
-                for topology in self._topologies:
-                    row += [_cell(self._values(topology, workload, system, label)) for label in medians]
-                    row += [self._retries(topology, workload, system),
-                            _cell(self._values(topology, workload, system, "other load"), max)]
-                rows.append(row)
-        return _table(head, rows)
+        for topology in self._topologies:
+            for workload in workloads:
+                def ours(label: str) -> list[float]:
+                    return self._values(topology, workload, QUORATE, label)
+
+                for first in ours("first minute tps"):
+                    postgres = self._values(topology, workload, POSTGRES, "tps")
+                    rows.append([topology.capitalize(), workload, _number(first), _cell(ours("tps")),
+                                 f"**{_number(first / statistics.median(ours('tps')))}**",
+                                 _number(first / statistics.median(postgres)) if postgres else NONE,
+                                 *(_cell(ours(prefix + label))
+                                   for label in ("CPU µs", "JIT cores") for prefix in ("first minute ", "")),
+                                 _cell(ours("first minute other load"))])
+        if not rows:
+            return ["The nodes were already running, so there is no first minute."]
+        head = ["", "", "First minute, tps", "Warm, tps", "× warm", "× PostgreSQL", "CPU µs", "CPU µs, warm",
+                "JIT cores", "JIT cores, warm", "other load"]
+        return [f"### Seconds {settings.FIRST_MINUTE_FROM} to {settings.FIRST_MINUTE_TO} on freshly started processes",
+                _table(head, rows)]
+
+    def _costs(self, workloads: list[str]) -> str:
+        medians = ("p99 ms", "CPU µs", "calls", "messages", "fsyncs", "warm-up s", "JIT cores")
+        rows = [[topology.capitalize(), workload, system,
+                 *(_cell(self._values(topology, workload, system, label)) for label in medians),
+                 self._retries(topology, workload, system),
+                 _cell(self._values(topology, workload, system, "other load"), max)]
+                for topology in self._topologies for workload in workloads for system in reversed(self._systems)]
+        return _table(["", "", "System", *medians, "retries", "other load"], rows)
 
     def _retries(self, topology: str, workload: str, system: str) -> str:
         retries, transactions = (sum(self._values(topology, workload, system, label))

@@ -1,5 +1,6 @@
 """A running system, known by its ports, and what it consumes."""
 
+import copy
 import os
 import re
 import subprocess
@@ -49,7 +50,14 @@ class System:
         self.pids = {_listener(port) for port in every_port}
         self.is_quorate = QUORATE in psql(every_port[0], "select version()")
         self.name = QUORATE if self.is_quorate else POSTGRES
-        self.ports = every_port if self.is_quorate else every_port[:1] * 3
+        self.ports = every_port if self.is_quorate else every_port[:1] * 3  # one for each client process
+        self._node_ports = every_port if self.is_quorate else []
+
+    def with_clients_on(self, node: int) -> "System":
+        """The same cluster, with all clients connected to the node of this id."""
+        system = copy.copy(self)
+        system.ports = [self._node_ports[node - 1]] * len(self.ports)
+        return system
 
     def sql(self, script: str) -> str:
         return psql(self.ports[0], script)
@@ -85,7 +93,7 @@ class System:
     def counters(self) -> dict[str, int]:
         """Summed over the nodes. A build that lacks a counter has no entry for it."""
         sums: dict[str, int] = {}
-        for port in self.ports if self.is_quorate else []:
+        for port in self._node_ports:
             rows = psql(port, "select name, value from quorate_internal.metrics").splitlines()
             values = dict(row.split("|") for row in rows)
             for key, metric in COUNTERS.items():
@@ -97,6 +105,7 @@ class System:
 class Usage(NamedTuple):
     seconds: float
     cpu_seconds: float  # of the server's processes
+    compiler_seconds: float  # the JIT's part of that
     other_cpu_seconds: float  # of neither the server nor its clients
     counters: dict[str, int]
 
@@ -110,12 +119,14 @@ class Meter:
         self._clocks = self._read_clocks()
 
     def stop(self) -> Usage:
-        seconds, server, clients, machine = (now - before for now, before in zip(self._read_clocks(), self._clocks))
+        seconds, server, compiler, clients, machine = (
+            now - before for now, before in zip(self._read_clocks(), self._clocks))
         counters = {key: value - self._counters[key] for key, value in self._system.counters().items()}
-        return Usage(seconds, server, max(0.0, machine - server - clients), counters)
+        return Usage(seconds, server, max(0.0, compiler), max(0.0, machine - server - clients), counters)
 
-    def _read_clocks(self) -> tuple[float, float, float, float]:
-        return time.monotonic(), _cpu_seconds(self._system.pids), _cpu_seconds({os.getpid()}), _machine_cpu_seconds()
+    def _read_clocks(self) -> tuple[float, ...]:
+        return (time.monotonic(), _cpu_seconds(self._system.pids), self._system.compiler_seconds(),
+                _cpu_seconds({os.getpid()}), _machine_cpu_seconds())
 
 
 def _listener(port: int) -> int:

@@ -29,6 +29,8 @@ LOAD = _one_of("LOAD", os.environ.get("LOAD") or "missing", ("missing", "always"
 ROUNDS = _number("ROUNDS", 5)
 SECONDS = _number("SECONDS_PER_RUN", 5)
 WARM_UP_SECONDS = _number("WARM_UP_SECONDS", 120, least=0)
+FIRST_MINUTE_FROM = _number("FIRST_MINUTE_FROM", 10)
+FIRST_MINUTE_TO = _number("FIRST_MINUTE_TO", 40, least=FIRST_MINUTE_FROM + 1)
 CLIENTS = _number("CLIENTS", 12)
 TABLES = _number("TABLES", 4)
 TABLE_ROWS = _number("TABLE_ROWS", 100_000, least=100)
