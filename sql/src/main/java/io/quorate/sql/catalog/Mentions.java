@@ -21,7 +21,7 @@ final class Mentions {
     private static final long FIRST_ASSIGNED = 16_384;
 
     /// A text with more numbers than this counts as [#ANY], which bounds the size of the index.
-    private static final int PER_TEXT_MAX = 64;
+    private static final int PER_TEXT_MAX = 16;
 
     /// Bound SQL has each oid in decimal, except in the constants of these types.
     private static final Set<Integer> OBJECT_TYPES =

@@ -202,6 +202,11 @@ public final class Schema {
         return catalog().version();
     }
 
+    /// As [#version], for recorded work that may not use the value. If it does, it must call that method too.
+    public long unrecordedVersion() {
+        return catalog.version();
+    }
+
     /// All databases at this version, without any session's temporary objects.
     public Catalog catalog() {
         note(Scope.CATALOG);

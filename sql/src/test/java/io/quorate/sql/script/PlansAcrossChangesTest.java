@@ -160,9 +160,11 @@ final class PlansAcrossChangesTest {
         run(admin, "CREATE DATABASE elsewhere");
         Session elsewhere = open(engine, "elsewhere");
         String byText = "SELECT count(*) FROM outside, t WHERE m IS NOT NULL";
+        String ofCatalog = "SELECT count(*) FROM pg_class";
         String byShape = "UPDATE t SET n = 1 WHERE id = ";
         for (int i = 0; i < 3; i++) {
             run(admin, byText);
+            run(admin, ofCatalog);
             run(admin, byShape + i);
         }
         // Binding reads the literal by the session's time zone, so its value tells whether that was
@@ -181,6 +183,8 @@ final class PlansAcrossChangesTest {
         run(admin, "GRANT SELECT ON t TO other; COMMENT ON TABLE t IS 'kept'");
 
         assertThat(answer(admin, "EXPLAIN ANALYZE " + byText))
+                .contains("Plan Source: known by its text");
+        assertThat(answer(admin, "EXPLAIN ANALYZE " + ofCatalog))
                 .contains("Plan Source: known by its text");
         assertThat(answer(admin, "EXPLAIN ANALYZE " + byShape + 7))
                 .contains("Plan Source: known by its text without literals");

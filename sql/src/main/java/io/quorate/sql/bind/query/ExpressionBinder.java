@@ -13,6 +13,7 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.bind.scope.SystemColumns;
 import io.quorate.sql.catalog.Partitioning;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
@@ -305,6 +306,7 @@ public final class ExpressionBinder {
     Scope.@Nullable Column lookup(Expression.ColumnReference reference) {
         List<String> parts = reference.parts();
         int position = reference.position();
+        SystemColumns.noteUse(reference.last(), binding.context().schema());
         Scope.Column pinned = binding.pinned(reference);
         if (pinned != null) {
             return pinned;

@@ -17,6 +17,7 @@ import java.util.List;
 /// others tell of its storage.
 public final class SystemColumns {
     private static final String ROW_KEY = "ctid";
+    private static final String CATALOG_VERSION = "xmin";
 
     private SystemColumns() {}
 
@@ -31,10 +32,17 @@ public final class SystemColumns {
         return List.of(
                 tableOid,
                 ofRow(
-                        "xmin",
+                        CATALOG_VERSION,
                         relation,
-                        new Expr.Constant(Types.xid(schema.version()), SqlType.XID),
+                        new Expr.Constant(Types.xid(schema.unrecordedVersion()), SqlType.XID),
                         alias));
+    }
+
+    /// Makes the plan of a statement that names `xmin` depend on the catalog's version.
+    public static void noteUse(String column, Schema schema) {
+        if (column.equals(CATALOG_VERSION)) {
+            schema.version();
+        }
     }
 
     /// `ctid`: the key of the row, which a scan with keys returns behind the columns.

@@ -21,8 +21,10 @@ import io.quorate.sql.catalog.map.PersistentTreeMap.Change;
 import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Dependencies.Target;
 import io.quorate.sql.type.SqlType;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -43,6 +45,9 @@ final class CatalogDiff {
     private final BiPredicate<Object, Object> same;
     private final Footprint footprint = new Footprint();
     private long scope = Catalog.SHARED;
+
+    /// The dependencies of the scope's expressions. A changed descriptor keeps most of its expressions.
+    private final Map<String, Set<Target>> parsed = new HashMap<>();
 
     /// What one descriptor means to other objects.
     ///
@@ -96,6 +101,7 @@ final class CatalogDiff {
         compare("database", before.databasesByOid(), after.databasesByOid(), this::database);
         for (Change<Long, SchemaObjects> changed : after.scopes().changesSince(before.scopes())) {
             scope = changed.key();
+            parsed.clear();
             if (scope == Catalog.SHARED || after.database(scope) != null) {
                 compareScope();
             }
@@ -332,7 +338,10 @@ final class CatalogDiff {
 
     private void depend(Traits traits, @Nullable String expression) {
         if (expression != null) {
-            traits.targets().addAll(Dependencies.of(expression, after.schema(scope)));
+            traits.targets()
+                    .addAll(
+                            parsed.computeIfAbsent(
+                                    expression, sql -> Dependencies.of(sql, after.schema(scope))));
         }
     }
 }
