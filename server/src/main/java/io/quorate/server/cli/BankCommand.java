@@ -108,7 +108,7 @@ final class BankCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             description =
                     "break a rule of the database, to see that the checks notice: read-latest,"
-                            + " no-lock-check or lost-secondary")
+                            + " no-lock-check or lost-secondary; without --console, the first wrong total ends the run")
     private @Nullable String fault;
 
     @Option(

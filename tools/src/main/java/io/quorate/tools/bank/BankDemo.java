@@ -198,11 +198,16 @@ public final class BankDemo {
     /// Until the time is up or a node ended by itself: what comes after that shows nothing more.
     private void awaitEnd(BankCluster cluster) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(config.seconds());
-        while (System.nanoTime() < end && cluster.halts().isEmpty()) {
+        while (System.nanoTime() < end && cluster.halts().isEmpty() && !isFaultShown()) {
             if (clock.isOverWithin(LOOK_MILLIS)) {
                 return;
             }
         }
+    }
+
+    /// Whether an audit has caught the injected fault. A run that is watched in the console goes on.
+    private boolean isFaultShown() {
+        return config.fault() != null && !config.console() && wrongTotals.count() > 0;
     }
 
     private TransferWorker worker(int number, Pools pools) {

@@ -62,7 +62,10 @@ final class BankDemoTest {
     @ParameterizedTest
     @MethodSource("brokenRules")
     void brokenRuleIsNoticed(String fault) {
-        assertThat(bank("--seconds", "10", "--break", fault)).isEqualTo(BOOKS_DO_NOT_BALANCE);
+        // The first wrong total ends the run.
+        assertThat(bank("--seconds", "90", "--break", fault))
+                .as("%s", output)
+                .isEqualTo(BOOKS_DO_NOT_BALANCE);
         assertThat(output.toString()).contains("THE BOOKS DO NOT BALANCE.");
     }
 
