@@ -22,9 +22,6 @@ public final class ByteSlice implements Comparable<ByteSlice> {
     private static final VarHandle BIG_ENDIAN_LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /// Up to this length a plain loop compares faster than the JDK's vectorized routine starts. Most keys are that short.
-    private static final int SHORT_BYTES_MAX = 64;
-
     /// 2^64 divided by the golden ratio, made odd: Knuth's multiplicative hashing.
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
@@ -80,10 +77,7 @@ public final class ByteSlice implements Comparable<ByteSlice> {
 
     /// The eight bytes from `index` on, big-endian.
     public long getLong(int index) {
-        return longAt(Objects.checkFromIndexSize(index, Long.BYTES, length));
-    }
-
-    private long longAt(int index) {
+        Objects.checkFromIndexSize(index, Long.BYTES, length);
         return (long) BIG_ENDIAN_LONGS.get(array, offset + index);
     }
 
@@ -104,7 +98,14 @@ public final class ByteSlice implements Comparable<ByteSlice> {
     }
 
     public boolean startsWith(ByteSlice prefix) {
-        return length >= prefix.length && compareFirst(prefix.length, prefix) == 0;
+        return length >= prefix.length
+                && Arrays.equals(
+                        array,
+                        offset,
+                        offset + prefix.length,
+                        prefix.array,
+                        prefix.offset,
+                        prefix.offset + prefix.length);
     }
 
     public void copyTo(byte[] target, int targetOffset) {
@@ -158,31 +159,25 @@ public final class ByteSlice implements Comparable<ByteSlice> {
 
     @Override
     public int compareTo(ByteSlice other) {
-        int order = compareFirst(Math.min(length, other.length), other);
-        return order != 0 ? order : length - other.length;
+        return Arrays.compareUnsigned(
+                array,
+                offset,
+                offset + length,
+                other.array,
+                other.offset,
+                other.offset + other.length);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ByteSlice that
-                && length == that.length
-                && compareFirst(length, that) == 0;
-    }
-
-    /// Compares the first `count` bytes, which both slices have.
-    private int compareFirst(int count, ByteSlice other) {
-        if (count < Long.BYTES || count > SHORT_BYTES_MAX) {
-            return Arrays.compareUnsigned(
-                    array, offset, offset + count, other.array, other.offset, other.offset + count);
-        }
-        // The last word may overlap the one before it.
-        int last = count - Long.BYTES;
-        int at = 0;
-        while (at < last && longAt(at) == other.longAt(at)) {
-            at += Long.BYTES;
-        }
-        at = Math.min(at, last);
-        return Long.compareUnsigned(longAt(at), other.longAt(at));
+                && Arrays.equals(
+                        array,
+                        offset,
+                        offset + length,
+                        that.array,
+                        that.offset,
+                        that.offset + that.length);
     }
 
     /// Keys that follow each other differ in their last bytes alone, and must not meet in a hash table: eight
