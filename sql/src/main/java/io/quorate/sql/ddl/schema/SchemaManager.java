@@ -5,6 +5,7 @@ import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.codec.Codec;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.Network.Service;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -49,6 +50,9 @@ public final class SchemaManager {
     private static final long NOTIFY_NANOS = 100_000_000L;
 
     private static final int LEASE_TRIES = 3;
+
+    /// Nodes of earlier releases answer an announcement with true as soon as they have the version themselves.
+    private static final int EVERYONE_CLUSTER_VERSION = 3;
 
     static final Service<Long, Boolean> CHANGED =
             new Service<>("schema-changed", new LongCodec(), new BooleanCodec());
@@ -244,8 +248,8 @@ public final class SchemaManager {
         }
     }
 
-    /// Installs a version that was just committed here, and tells the other nodes. This node transfers its lease last, so
-    /// that the oracle's answer can tell that everyone has.
+    /// Installs a version that was just committed here, and tells the other nodes. All transfer their leases at once, and the
+    /// last one learns from the oracle that everyone has.
     void spread(Catalog committed) {
         install(committed);
         List<Promise<Boolean>> answers = new ArrayList<>();
@@ -257,25 +261,33 @@ public final class SchemaManager {
                         .start(
                                 "announce-schema",
                                 () -> {
-                                    env.network()
-                                            .call(node, CHANGED, committed.version(), CALL_NANOS);
+                                    tell(node, committed.version());
                                     answer.complete(true);
                                 });
             }
         }
+        leases.transferOld();
         long deadline = env.clock().nanos() + NOTIFY_NANOS;
-        try {
-            answers.forEach(
-                    answer -> answer.await(env, Math.max(0, deadline - env.clock().nanos())));
-        } finally {
-            leases.transferOld();
+        answers.forEach(answer -> answer.await(env, Math.max(0, deadline - env.clock().nanos())));
+    }
+
+    private void tell(NodeId node, long version) {
+        boolean isTrusted = env.clusterVersion() >= EVERYONE_CLUSTER_VERSION;
+        if (env.network().call(node, CHANGED, version, CALL_NANOS)
+                        instanceof CallResult.Answered<Boolean>(Boolean isEveryoneAt)
+                && isEveryoneAt
+                && isTrusted) {
+            leases.noteEveryoneAt(version);
         }
     }
 
-    /// Whether this node has `version` or a later one, after loading it if necessary.
+    /// Loads `version` unless this node has it. True if it then knows that no node has a lease below it.
     private boolean learn(long version) {
         try {
-            return catalog().version() >= version || reload().version() >= version;
+            if (catalog().version() < version) {
+                reload();
+            }
+            return leases.isEveryoneAt(version);
         } catch (QuorateException unreachable) {
             log.debug("schema not loaded reason=\"{}\"", unreachable.message());
             return false;
