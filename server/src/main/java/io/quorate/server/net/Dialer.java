@@ -2,6 +2,7 @@ package io.quorate.server.net;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -40,10 +41,12 @@ final class Dialer implements AutoCloseable {
         this.tls = tls;
         this.resolver = resolver;
         this.heartbeat = heartbeat;
+        ChannelFactory<NioSocketChannel> channels =
+                tls.isEnabled() ? NioSocketChannel::new : PlainChannel::new;
         bootstrap =
                 new Bootstrap()
                         .group(loops)
-                        .channel(NioSocketChannel.class)
+                        .channelFactory(channels)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .option(

@@ -4,15 +4,20 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.quorate.common.bytes.ByteSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The frames that wait for a connection's event loop, which sends them all in one write.
+///
+/// Virtual threads run just before the event loop, on its thread. A platform thread, such as the log writer with a follower's
+/// acknowledgement, would have to wake it, and so writes to an idle connection itself.
 final class Outbox {
     /// Bytes that may wait for a peer before messages to it are dropped and calls refused.
     static final int BYTES_MAX = 64 << 20;
@@ -23,9 +28,11 @@ final class Outbox {
     private static final AttributeKey<Outbox> KEY = AttributeKey.valueOf(Outbox.class.getName());
 
     private final Channel channel;
-    private final Queue<Encoded> frames = new ConcurrentLinkedQueue<>();
+    private final Deque<Encoded> frames = new ConcurrentLinkedDeque<>();
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    /// Whether a thread, or a task of the event loop, has the sole right to take frames and write them.
+    private final AtomicBoolean isOwned = new AtomicBoolean();
 
     private record Encoded(ByteSlice head, ByteSlice body) {
         int length() {
@@ -58,14 +65,60 @@ final class Outbox {
         Encoded encoded = new Encoded(frame.head(), frame.body());
         bytes.addAndGet(encoded.length());
         frames.add(encoded);
-        if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
+        if (!tryOwn()) {
+            return;
+        }
+        if (!Thread.currentThread().isVirtual()
+                && channel instanceof PlainChannel plain
+                && !channel.eventLoop().inEventLoop()
+                && plain.isDrained()) {
+            writeNow(plain);
+        } else {
+            schedule();
+        }
+    }
+
+    private boolean tryOwn() {
+        return !isOwned.get() && isOwned.compareAndSet(false, true);
+    }
+
+    /// A sender that found the connection owned has queued its frame before.
+    private void release() {
+        isOwned.set(false);
+        if (!frames.isEmpty() && tryOwn()) {
+            schedule();
+        }
+    }
+
+    /// Passes ownership to the event loop.
+    private void schedule() {
+        try {
+            channel.eventLoop().execute(this::flush);
+        } catch (RejectedExecutionException closed) {
+            // The connection has ended with its loop, and its callers are told that.
+            frames.clear();
+        }
+    }
+
+    /// Writes the oldest frame if it is small. What the socket does not take stays first in the queue.
+    private void writeNow(PlainChannel plain) {
+        Encoded frame = frames.peekFirst();
+        if (frame != null && frame.length() <= BUFFER_BYTES) {
+            frames.removeFirst();
+            ByteSlice whole = frame.head().concat(frame.body());
+            ByteBuffer buffer = whole.asByteBuffer();
             try {
-                channel.eventLoop().execute(this::flush);
-            } catch (RejectedExecutionException closed) {
-                // The connection has ended with its loop, and its callers are told that.
-                frames.clear();
+                plain.writeNow(buffer);
+            } catch (IOException broken) {
+                channel.pipeline().fireExceptionCaught(broken);
+            }
+            int written = whole.length() - buffer.remaining();
+            bytes.addAndGet(-written);
+            if (buffer.hasRemaining()) {
+                frames.addFirst(new Encoded(ByteSlice.EMPTY, whole.slice(written)));
             }
         }
+        release();
     }
 
     /// On the event loop: sends the frame and closes the connection.
@@ -76,7 +129,6 @@ final class Outbox {
     }
 
     private void flush() {
-        isScheduled.set(false);
         List<Encoded> batch = new ArrayList<>();
         int batchBytes = 0;
         for (Encoded frame = frames.poll(); frame != null; frame = frames.poll()) {
@@ -92,6 +144,7 @@ final class Outbox {
             write(batch, batchBytes);
         }
         channel.flush();
+        release();
     }
 
     private void write(List<Encoded> batch, int batchBytes) {

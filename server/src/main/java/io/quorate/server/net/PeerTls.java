@@ -39,6 +39,10 @@ public final class PeerTls {
         return new PeerTls(contexts);
     }
 
+    boolean isEnabled() {
+        return contexts != null;
+    }
+
     /// Secures a connection that this node opens. What is written waits for the handshake.
     void dial(Channel channel) {
         if (contexts != null) {
