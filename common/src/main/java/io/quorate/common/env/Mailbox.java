@@ -26,7 +26,8 @@ public final class Mailbox<T> {
         }
     }
 
-    private void wake() {
+    /// Has the receiver look at what was [left][#leave] for it.
+    public void wake() {
         Thread waiting = receiver;
         if (waiting != null) {
             receiver = null;

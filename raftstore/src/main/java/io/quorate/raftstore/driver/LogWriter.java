@@ -204,7 +204,7 @@ public final class LogWriter {
             tasks.forEach(task -> promises.addAll(task.promises()));
             promises.send(env.network());
             for (WriteTask task : tasks) {
-                task.loop().post(new LoopEvent.Written(task));
+                task.loop().written(task);
             }
         }
         tidyUp();

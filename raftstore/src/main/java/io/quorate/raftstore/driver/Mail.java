@@ -49,6 +49,15 @@ final class Mail {
         return bags.isEmpty();
     }
 
+    boolean hasFor(long receiver) {
+        for (Bag bag : bags) {
+            if (bag.receiver == receiver) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void add(Replica sender, Message message) {
         bagFor(message.to()).add(sender, message);
     }

@@ -50,6 +50,7 @@ public final class RaftLoop {
     private final Set<Replica> uncompacted = new LinkedHashSet<>();
 
     private final Mail outgoing = new Mail();
+    private final AppendPacer pacer = new AppendPacer(outgoing);
     private long ticks;
     private boolean stopping;
     private volatile boolean stopped;
@@ -85,6 +86,18 @@ public final class RaftLoop {
         mailbox.leave(event);
     }
 
+    /// For the log writer. A follower's loop is woken by the next append anyway.
+    void written(WriteTask task) {
+        mailbox.leave(new LoopEvent.Written(task));
+        if (task.isAwaited()) {
+            mailbox.wake();
+        }
+    }
+
+    AppendPacer pacer() {
+        return pacer;
+    }
+
     public void stop() {
         post(new LoopEvent.Stop());
     }
@@ -114,7 +127,8 @@ public final class RaftLoop {
         long nextTick = env.clock().nanos() + tickNanos;
         while (!stopping) {
             events.clear();
-            long waitNanos = Math.max(0, nextTick - env.clock().nanos());
+            long before = env.clock().nanos();
+            long waitNanos = Math.clamp(nextTick - before, 0, pacer.waitNanos(before));
             mailbox.drain(env, events, EVENTS_MAX, waitNanos);
             writer.beginRound();
             for (LoopEvent event : events) {
@@ -127,7 +141,7 @@ public final class RaftLoop {
                 // suspended must not believe that everybody else was silent.
                 nextTick = now + tickNanos;
             }
-            finishRound();
+            finishRound(now);
         }
     }
 
@@ -293,12 +307,13 @@ public final class RaftLoop {
         }
     }
 
-    private void finishRound() {
+    private void finishRound(long nowNanos) {
         WriteTask task = new WriteTask(this);
         for (Replica replica : dirty) {
-            replica.work(outgoing, task);
+            replica.work(task);
         }
         dirty.clear();
+        pacer.endRound(nowNanos);
         outgoing.send(env.network());
         writer.endRound(task);
     }

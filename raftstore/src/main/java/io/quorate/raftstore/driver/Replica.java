@@ -135,6 +135,9 @@ public final class Replica implements Comparable<Replica> {
     /// The last entry that the applier was given, or that the state held from the beginning.
     private long givenIndex;
 
+    /// Committed entries wait to be durable here. Set before the loop next looks into its mailbox.
+    private volatile boolean awaitsWrites;
+
     /// What a replica uses of its store.
     public record Surroundings(
             Env env,
@@ -218,6 +221,11 @@ public final class Replica implements Comparable<Replica> {
     /// For any thread.
     public long appliedIndex() {
         return appliedIndex;
+    }
+
+    /// For any thread.
+    boolean awaitsWrites() {
+        return awaitsWrites;
     }
 
     /// For the applier: before anybody is told of a result.
@@ -353,6 +361,10 @@ public final class Replica implements Comparable<Replica> {
         }
         if (message instanceof Message.VoteRequest) {
             evict(ReplicaMembers.nodeOf(message.from()));
+        } else if (message instanceof Message.AppendReply reply
+                && !reply.rejected()
+                && reply.index() > raft.commitIndex()) {
+            loop.pacer().usefulAck(reply.from(), membership.members());
         }
         raft.step(message);
         if (raft.forgottenIndex() > 0) {
@@ -644,7 +656,7 @@ public final class Replica implements Comparable<Replica> {
     }
 
     /// Hands on all that the core wants done.
-    void work(Mail outgoing, WriteTask task) {
+    void work(WriteTask task) {
         dirty = false;
         if (leftIndex > 0) {
             close();
@@ -676,8 +688,9 @@ public final class Replica implements Comparable<Replica> {
             }
         }
         while (raft.hasReady()) {
-            handOn(raft.ready(), outgoing, task);
+            handOn(raft.ready(), task);
         }
+        awaitsWrites = !hasHandedOnCommitted();
         Key unwanted = snapshots.takeUnwanted();
         if (unwanted != null) {
             loop.drop(unwanted);
@@ -714,12 +727,12 @@ public final class Replica implements Comparable<Replica> {
         snapshots.drop();
     }
 
-    private void handOn(Ready ready, Mail outgoing, WriteTask task) {
+    private void handOn(Ready ready, WriteTask task) {
         for (Message message : ready.messages()) {
             if (message instanceof Message.InstallSnapshot install) {
                 send(install);
             } else {
-                outgoing.add(this, message);
+                loop.pacer().add(this, membership.members(), message, ready.messages());
             }
         }
         handToWriter(ready, task);

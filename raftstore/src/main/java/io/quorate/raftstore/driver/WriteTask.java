@@ -67,6 +67,20 @@ public final class WriteTask {
         return releases;
     }
 
+    /// Whether the loop has more to do than to note that a follower's entries are durable. For any thread.
+    boolean isAwaited() {
+        for (Release release : releases) {
+            if (!release.gated().isEmpty()
+                    || release.begun() != null
+                    || release.ended() != null
+                    || release.destroyed()
+                    || release.replica().awaitsWrites()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public boolean isEmpty() {
         return batch.isEmpty() && releases.isEmpty() && promises.isEmpty();
     }
