@@ -16,7 +16,7 @@
 #                                              tables are split and spread, and the worse of the two far nodes counts
 #   OPERATIONS    the names in tests/sim/src/test/resources/round-trips.txt, which also has the budgets
 #
-#   ROUND_TRIP_MILLIS=30    RUNS=3 (the fastest counts; up to three times as many while a budget is missed)
+#   ROUND_TRIP_MILLIS=30    RUNS=3 (the fastest counts; up to three times as many for a close miss or a noisy figure)
 #   QUORATE=COMMAND         the build to measure
 #   PGJDBC=JAR              by default the one in the local Maven repository
 #   PYTHON=/usr/bin/python3

@@ -9,9 +9,11 @@ import os
 import subprocess
 import sys
 import time
+from bisect import insort
 from contextlib import ExitStack
 from itertools import product
 from pathlib import Path
+from typing import NamedTuple
 
 import psycopg
 from psycopg.rows import dict_row
@@ -156,17 +158,29 @@ class Cluster:
         return self._oracle() == self.home and self._leaders() == (set(NODES) if placement == "scattered" else {self.home})
 
 
+class Count(NamedTuple):
+    trips: float
+    is_repeatable: bool  # whether the two fastest runs agree, on both links
+
+    def is_within(self, budget: int) -> bool:
+        return self.trips < budget + 0.5
+
+    def cell(self, budget: int) -> str:
+        text = f"{self.trips:.1f}{'' if self.is_repeatable else '?'}"
+        return text if self.is_within(budget) else f"**{text}**"
+
+
 class Benchmark:
     def __init__(self, settings: Settings, cluster: Cluster, proxy: DelayingProxy) -> None:
         self.settings = settings
         self.cluster = cluster
         self.proxy = proxy
 
-    def column(self, client: Client, placement: str, mode: str) -> dict[str, float]:
+    def column(self, client: Client, placement: str, mode: str) -> dict[str, Count]:
         """The round trips of each operation. Measures again if a leader moved meanwhile."""
         for _ in range(3):
             print(f"{placement}, {mode}, {client.driver}", file=sys.stderr)
-            worst = dict.fromkeys(self.settings.operations, 0.0)
+            worst = dict.fromkeys(self.settings.operations, Count(-1, False))
             for node in self.cluster.place(placement):
                 client.send(f"{self.cluster.ports[node]} {mode}")
                 for name in worst:
@@ -176,7 +190,7 @@ class Benchmark:
                 return worst
         raise Failure(f"the leaders do not stay {placement}")
 
-    def _round_trips(self, client: Client, name: str, budget: int) -> float:
+    def _round_trips(self, client: Client, name: str, budget: int) -> Count:
         """Compares a slow link with a fast one, which cancels the work and the time to wake up after each wait.
 
         Only the fastest runs count: others also wait for a processor, fill a cache or renew a lease.
@@ -184,13 +198,16 @@ class Benchmark:
         added = self.settings.round_trip_seconds
         for _ in range(WARM_UP_RUNS):
             self._seconds(client, name, 0)
-        fast = slow = float("inf")
+        fast: list[float] = []
+        slow: list[float] = []
         for run in range(1, 3 * self.settings.runs + 1):
-            fast = min(fast, self._seconds(client, name, FAST_LINK_SECONDS))
-            slow = min(slow, self._seconds(client, name, FAST_LINK_SECONDS + added))
-            fast = min(fast, self._seconds(client, name, FAST_LINK_SECONDS))
-            count = max(0.0, (slow - fast) / added)
-            if run >= self.settings.runs and (is_within(count, budget) or count > 2 * budget + 2):  # Noise is smaller.
+            for times, delay in (fast, 0), (slow, added), (fast, 0):
+                insort(times, self._seconds(client, name, FAST_LINK_SECONDS + delay) / added)
+            trips = max(0.0, slow[0] - fast[0])
+            tolerance = max(0.25, trips / 20)
+            count = Count(trips, all(len(times) > 1 and times[1] - times[0] < tolerance for times in (fast, slow)))
+            is_close_miss = not count.is_within(budget) and trips < 2 * budget + 2
+            if run >= self.settings.runs and count.is_repeatable and not is_close_miss:
                 break
         return count
 
@@ -207,11 +224,7 @@ class Benchmark:
         return seconds
 
 
-def is_within(count: float, budget: int) -> bool:
-    return count < budget + 0.5
-
-
-def print_table(settings: Settings, placement: str, mode: str, columns: dict[str, dict[str, float]]) -> int:
+def print_table(settings: Settings, placement: str, mode: str, columns: dict[str, dict[str, Count]]) -> int:
     """Returns the number of missed budgets."""
     missed = 0
     print(f"### {placement.capitalize()}, {mode}\n")
@@ -219,8 +232,8 @@ def print_table(settings: Settings, placement: str, mode: str, columns: dict[str
     for name in settings.operations:
         budget = settings.budgets[name][placement]
         counts = [column[name] for column in columns.values()]
-        missed += sum(not is_within(count, budget) for count in counts)
-        cells = [f"{count:.1f}" if is_within(count, budget) else f"**{count:.1f}**" for count in counts]
+        missed += sum(not count.is_within(budget) for count in counts)
+        cells = [count.cell(budget) for count in counts]
         print(f"| {name} | {budget} | {' | '.join(cells)} |")
     print(flush=True)
     return missed
@@ -230,7 +243,8 @@ def measure(settings: Settings, sql_port: int, listen_port: int, proxy_port: int
     proxy = DelayingProxy({proxy_port + offset: listen_port + offset for offset in range(len(NODES))})
     cluster = Cluster(sql_port)
     benchmark = Benchmark(settings, cluster, proxy)
-    print(f"Sequential round trips of {settings.round_trip_seconds * 1000:.0f} ms. A bold figure misses its budget.\n")
+    print(f"Sequential round trips of {settings.round_trip_seconds * 1000:.0f} ms. A bold figure misses its budget.")
+    print("One with a question mark did not repeat: raise ROUND_TRIP_MILLIS, or use an idle machine.\n")
     missed = 0
     with ExitStack() as stack:
         clients = [Client(driver) for driver in settings.drivers]
