@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/// A transaction of several batches commits in one request where it lies in one region.
+/// The requests of a transaction of many keys. One of several batches commits in one request where it lies in one region.
 class LargeCommitTest {
     private static final int ROWS = 300;
 
@@ -70,6 +70,32 @@ class LargeCommitTest {
                                     return result;
                                 });
         assertThat(sent).anyMatch(request -> request instanceof Prewrite && !isOnePhase(request));
+    }
+
+    @Test
+    void aBatchedReadAsksForEachKeyOnceAndAnswersInTheGivenOrder() {
+        try (ProtocolWorld world = new ProtocolWorld(1)) {
+            world.run(() -> {
+                Gateway gateway = world.gateway();
+                List<ByteSlice> asked = new ArrayList<>();
+                gateway.tap =
+                        (request, onward) -> {
+                            if (request instanceof RegionRequest.Get get) {
+                                asked.addAll(get.keys());
+                            }
+                            return onward.apply(request);
+                        };
+                List<ByteSlice> keys =
+                        List.of(key("t0"), key("a0"), key("t0"), key("b"), key("m0"), key("a0"));
+                gateway.begin(
+                        ProtocolWorld.SNAPSHOT,
+                        transaction ->
+                                assertThat(transaction.getAll(keys).keySet())
+                                        .containsExactly(key("t0"), key("a0"), key("m0")));
+                assertThat(asked)
+                        .containsExactlyInAnyOrder(key("a0"), key("b"), key("m0"), key("t0"));
+            });
+        }
     }
 
     private static boolean isOnePhase(RegionRequest request) {
