@@ -39,10 +39,8 @@ fill() { # port regions
     psql -qX -v ON_ERROR_STOP=1 -h 127.0.0.1 -p "$1" -U quorate -d quorate
 }
 
-await_balance() { # port; until the nodes lead as many regions, to within a tenth plus 20
-  until ask "$1" quorate "show nodes" |
-    awk -F'|' '{least = NR == 1 || $7 < least ? $7 : least; most = $7 > most ? $7 : most; sum += $7; replicas = $6}
-      END {exit !(sum >= replicas - 1 && replicas > 1 && most - least <= 20 + most / 10)}'; do
+await_leaders() { # port; until one node leads all regions
+  until ask "$1" quorate "show nodes" | awk -F'|' '$6 > 1 && $7 >= $6 {found = 1} END {exit !found}'; do
     sleep 2
   done
 }
@@ -68,7 +66,7 @@ reads() {
   for regions in 10 "$many"; do
     start "r$regions"
     [ -n "$(ask "$port" quorate "select to_regclass('t')")" ] || fill "$port" "$regions"
-    await_balance "$port"
+    await_leaders "$port"
     read_for "$port" "$pid" "${WARM_UP_SECONDS:-20}" >/dev/null
     sides+=("$regions $port $pid")
   done

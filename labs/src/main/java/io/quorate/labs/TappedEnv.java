@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
 import java.util.function.Supplier;
 
@@ -58,6 +59,11 @@ record TappedEnv(Env machine, Supplier<Tap> tap) implements Env, Network {
     @Override
     public Network network() {
         return this;
+    }
+
+    @Override
+    public ResourceUse resourceUse() {
+        return machine.resourceUse();
     }
 
     @Override

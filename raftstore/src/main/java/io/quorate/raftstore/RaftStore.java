@@ -52,6 +52,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,6 +86,7 @@ public final class RaftStore implements Closeable {
     private final Replica.Surroundings around;
     private volatile @Nullable PlacementLoop placement;
     private volatile Supplier<NodeHealth.State> serving = () -> NodeHealth.State.LIVE;
+    private volatile LongSupplier statements = () -> 0;
 
     /// Opens the store in the node's data directory and starts its threads. Throws a
     /// [QuorateException] if the log is of a newer format, or another node's.
@@ -400,6 +402,19 @@ public final class RaftStore implements Closeable {
         serving = state;
     }
 
+    /// Tells placement how many statements this node's clients have sent so far, so that leaders can move to where most
+    /// arrive. Before [#place].
+    public void reportStatements(LongSupplier count) {
+        statements = count;
+    }
+
+    /// Whether splitting a group that is led here would let placement give half of its load to another node. True where
+    /// that is unknown: before [#place], and before cluster version 3.
+    public boolean wouldSpread(GroupId group) {
+        PlacementLoop placing = placement;
+        return placing == null || placing.wouldSpread(group);
+    }
+
     /// Before a stop: hands over all groups that another node can lead, and tells the others to hand none back. Waits
     /// until that is done or the time is over. Does nothing before [#place].
     public void resign(long timeoutNanos) {
@@ -478,6 +493,16 @@ public final class RaftStore implements Closeable {
         @Override
         public NodeHealth.State serving() {
             return serving.get();
+        }
+
+        @Override
+        public long applyNanos() {
+            return appliers.stream().mapToLong(Applier::busyNanos).sum() / appliers.size();
+        }
+
+        @Override
+        public long statements() {
+            return statements.getAsLong();
         }
     }
 

@@ -464,8 +464,8 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 List<RegionDescriptor> born,
                 Timestamp newestRead,
                 Timestamp closedAt,
-                boolean parentLed) {
-            Origin origin = new Origin(newestRead, closedAt, parentLed ? env.node() : null);
+                @Nullable NodeId parentLeader) {
+            Origin origin = new Origin(newestRead, closedAt, parentLeader);
             env.tasks()
                     .start("open-regions", () -> born.forEach(region -> open(region.id(), origin)));
         }
@@ -489,7 +489,10 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
         RaftGroup group = groups.group(id);
         for (int tries = 0; group != null && group.status().leading() && !closed; tries++) {
             List<NodeId> voters = group.status().voters();
-            group.transferLeadership(voters.get(tries % voters.size()));
+            NodeId heir = voters.get(tries % voters.size());
+            if (!heir.equals(env.node())) {
+                group.transferLeadership(heir);
+            }
             env.tasks().sleepNanos(REPORT_NANOS);
         }
         groups.drop(id);

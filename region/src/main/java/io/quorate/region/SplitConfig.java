@@ -6,7 +6,8 @@ import io.quorate.common.check.Check;
 ///
 /// @param regionBytesMax of keys and values before compression, old versions included; a larger region is cut
 ///     into parts of half that size
-/// @param requestsPerSecondMax a region that stays above it for ten rounds is cut in two; 0: never
+/// @param requestsPerSecondMax a region that stays above it for ten rounds is cut in two, if its node is short of
+///     capacity and another has room; 0: never
 /// @param roundNanos how often a store checks the regions that it leads
 /// @param mergeIdleNanos small neighbours merge when they were neither split nor busy for so long; 0: never
 public record SplitConfig(
@@ -19,7 +20,7 @@ public record SplitConfig(
     /// Garbage collection and the like ask every region now and then.
     private static final long IDLE_PER_SECOND_MIN = 20;
 
-    public static final SplitConfig STANDARD = new SplitConfig(96L << 20, 3_000, 1_000_000_000L);
+    public static final SplitConfig STANDARD = new SplitConfig(512L << 20, 3_000, 1_000_000_000L);
 
     public SplitConfig {
         Check.that(

@@ -22,12 +22,13 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Splits the regions that a store leads when they are too large or too busy. One thread runs the rounds.
+/// Splits the regions that a store leads when they are too large, or too busy for one node. One thread runs the rounds.
 final class Splitter {
     private static final Logger log = LoggerFactory.getLogger(Splitter.class);
     private static final long SPLIT_NANOS = 5_000_000_000L;
 
     private final Env env;
+    private final RaftStore groups;
     private final Map<RegionId, RegionReplica> replicas;
     private final RegionManagement management;
     private final KeyGroups keyGroups;
@@ -51,6 +52,7 @@ final class Splitter {
             KeyGroups keyGroups) {
         this.keyGroups = keyGroups;
         this.env = env;
+        this.groups = groups;
         changes = groups.changes().reader();
         requests = groups.requests().reader();
         this.replicas = replicas;
@@ -113,7 +115,7 @@ final class Splitter {
                     .countIdleness(replica.isLeading(), management.split().idlePerSecondMax())) {
                 each.remove();
             }
-            if (key != null) {
+            if (key != null && groups.wouldSpread(region.id().group())) {
                 hot.put(region, key);
             }
         }

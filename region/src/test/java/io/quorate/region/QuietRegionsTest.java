@@ -8,6 +8,8 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.api.RaftGroup;
+import io.quorate.raftstore.placement.LocalGroup;
 import io.quorate.region.api.Mutation;
 import io.quorate.region.api.RegionId;
 import io.quorate.region.api.RegionReply;
@@ -140,11 +142,15 @@ class QuietRegionsTest extends ReshapedStores {
         for (int i = 0; i < 4; i++) {
             split("p" + i, new RegionId(101 + i));
         }
-        run(9);
+        run(1);
+        RaftGroup group = cluster.node(NODES.getFirst()).rafts().group(new RegionId(101).group());
+        ((LocalGroup) group).handOver(THREE);
+        await(() -> THREE.equals(cluster.leaderOf(key("p0"))));
+        run(2);
         assertThat(
                         List.of("a", "m", "p0", "p1", "p2", "p3").stream()
                                 .map(each -> cluster.leaderOf(key(each))))
-                .containsAll(NODES);
+                .containsOnly(NODES.getFirst());
     }
 
     /// Node 1 follows ten leaders, each 80 ms away.

@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
 import java.util.concurrent.locks.LockSupport;
 
@@ -42,6 +43,11 @@ final class SimEnv implements Env {
                         tasks,
                         world.random("mount " + incarnation));
         this.network = new SimPort(this, world.network());
+    }
+
+    @Override
+    public ResourceUse resourceUse() {
+        return machine.processor().use();
     }
 
     @Override

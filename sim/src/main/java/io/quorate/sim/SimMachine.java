@@ -16,6 +16,7 @@ public final class SimMachine {
     private final SimDisk disk;
     private final SimClock clock;
     private DiskSpeed diskSpeed = DiskSpeed.FAST;
+    private SimProcessor processor;
     private @Nullable SimNode code;
     private @Nullable SimEnv env;
     private int lives;
@@ -23,6 +24,7 @@ public final class SimMachine {
     SimMachine(SimWorld world, NodeId node) {
         this.world = world;
         this.node = node;
+        this.processor = new SimProcessor(world, node.value());
         this.disk = new SimDisk(world.random("disk " + node));
         this.clock =
                 new SimClock(
@@ -40,6 +42,15 @@ public final class SimMachine {
 
     public SimClock clock() {
         return clock;
+    }
+
+    public SimProcessor processor() {
+        return processor;
+    }
+
+    /// Puts this machine on the host of another.
+    public void shareProcessorOf(SimMachine other) {
+        processor = other.processor;
     }
 
     public DiskSpeed diskSpeed() {

@@ -1,6 +1,7 @@
 package io.quorate.common.env;
 
 import io.quorate.common.codec.VersionRange;
+import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
 
 /// What one node gets from the world. Every node has its own.
@@ -26,6 +27,11 @@ public interface Env {
     /// Outside a cluster it is the newest version of this release. An `Env` that wraps another must delegate it.
     default int clusterVersion() {
         return VersionRange.SUPPORTED.newest();
+    }
+
+    /// What the node has used of its machine so far. Asked about once a second.
+    default ResourceUse resourceUse() {
+        return ResourceUse.UNKNOWN;
     }
 
     /// Asked where a shortcut applies. Only a simulation declines one.

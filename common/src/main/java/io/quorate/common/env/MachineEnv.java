@@ -1,5 +1,7 @@
 package io.quorate.common.env;
 
+import io.quorate.common.env.usage.MachineUse;
+import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
 import java.nio.file.Path;
 
@@ -37,6 +39,11 @@ public record MachineEnv(
                 new MachineTasks(turns, cause -> onHalt.halt(node, "broken invariant", cause)),
                 new Metrics(),
                 onHalt);
+    }
+
+    @Override
+    public ResourceUse resourceUse() {
+        return MachineUse.read(Path.of(disk.machinePath("")));
     }
 
     @Override

@@ -41,7 +41,8 @@ public interface RaftGroup {
     Promise<ProposeResult> changeMembers(long expectedTerm, MemberChange change);
 
     /// Asks the leader to hand over to `target`. A wish, seen in [#status()] when it came true.
-    /// For ten minutes placement does not move the leader for balance, and it gives `target` a replica if it has none.
+    /// Placement leaves the leader there for ten minutes, and gives `target` a replica if it has none. Asked of `target`
+    /// itself, it holds until the next request.
     void transferLeadership(NodeId target);
 
     GroupStatus status();

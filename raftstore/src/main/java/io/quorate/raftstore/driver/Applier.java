@@ -36,6 +36,15 @@ public final class Applier {
     private final List<Promise<Boolean>> aside = new ArrayList<>();
     private boolean stopping;
 
+    private volatile Busy busy = new Busy(0, false, 0);
+
+    /// @param nanos for how long the thread has worked, without what it began at `sinceNanos` if it is working
+    private record Busy(long nanos, boolean isWorking, long sinceNanos) {
+        long nanosAt(long nowNanos) {
+            return nanos + (isWorking ? nowNanos - sinceNanos : 0);
+        }
+    }
+
     /// Entries that have arrived and are not applied yet. Groups are independent, so each gets one call however their
     /// entries alternate.
     private final Map<Replica, List<Work.Apply>> pending = new LinkedHashMap<>();
@@ -101,6 +110,11 @@ public final class Applier {
         mailbox.postWithin(UNHURRIED_NANOS, new Work.Unhurried(work));
     }
 
+    /// For how long the thread has not waited for work so far.
+    public long busyNanos() {
+        return busy.nanosAt(env.clock().nanos());
+    }
+
     /// Ends the thread after everything posted before is done.
     public void stop() {
         post(new Work.Stop());
@@ -115,6 +129,8 @@ public final class Applier {
                 long waitNanos = isBusy ? Math.max(0, dueNanos - env.clock().nanos()) : IDLE_NANOS;
                 arrived.clear();
                 mailbox.drain(env, arrived, TASKS_MAX, waitNanos);
+                Busy working = new Busy(busy.nanos(), true, env.clock().nanos());
+                busy = working;
                 arrived.forEach(this::handle);
                 applyUrgent();
                 long now = env.clock().nanos();
@@ -122,7 +138,9 @@ public final class Applier {
                     isBusy = !pending.isEmpty();
                     dueNanos = isBusy ? now + UNHURRIED_NANOS : now;
                     applyPending();
+                    now = env.clock().nanos();
                 }
+                busy = new Busy(working.nanosAt(now), false, now);
             }
         } catch (RuntimeException | Error e) {
             env.halt("a state machine failed: its state is not known to be right any more", e);

@@ -14,6 +14,7 @@ import io.quorate.raftstore.api.LeaderLease;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReadResult;
+import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.raftstore.liveness.Lease;
 import io.quorate.raftstore.placement.LocalGroup;
 import java.util.concurrent.atomic.LongAdder;
@@ -116,9 +117,11 @@ public final class GroupHandle implements LocalGroup {
 
     @Override
     public void transferLeadership(NodeId target) {
-        transferRequest = new TransferRequest(target, env.clock().nanos());
+        transferRequest = new TransferRequest(target, env.clock().nanos(), keys());
         changes.mark(id());
-        handOver(target);
+        if (!target.equals(Unpinned.ANYWHERE)) {
+            handOver(target);
+        }
     }
 
     @Override
@@ -148,6 +151,15 @@ public final class GroupHandle implements LocalGroup {
 
     @Override
     public void handOver(NodeId target) {
+        transfer(new LoopEvent.TransferAsked(replica, target));
+    }
+
+    @Override
+    public void offerTo(NodeId target, String reason) {
+        transfer(new LoopEvent.TransferOffered(replica, target, reason));
+    }
+
+    private void transfer(LoopEvent event) {
         env.tasks()
                 .start(
                         "hand-over",
@@ -155,7 +167,7 @@ public final class GroupHandle implements LocalGroup {
                             if (status.leading()) {
                                 replica.stateMachine().beforeHandOver();
                             }
-                            loop.post(new LoopEvent.TransferAsked(replica, target));
+                            loop.post(event);
                         });
     }
 

@@ -35,6 +35,8 @@ public sealed interface LoopEvent {
 
     record TransferAsked(Replica replica, NodeId target) implements LoopEvent {}
 
+    record TransferOffered(Replica replica, NodeId target, String reason) implements LoopEvent {}
+
     /// The node holds a replica, but is said to be no member.
     record EvictionAsked(Replica replica, NodeId node) implements LoopEvent {}
 

@@ -163,6 +163,10 @@ public final class RaftLoop {
                 transfer.replica().transfer(transfer.target());
                 touched(transfer.replica());
             }
+            case LoopEvent.TransferOffered offer -> {
+                offer.replica().offer(offer.target(), offer.reason());
+                touched(offer.replica());
+            }
             case LoopEvent.EvictionAsked asked -> asked.replica().evict(asked.node());
             case LoopEvent.MembersAsked asked -> {
                 asked.replica().changeMembers(asked);
@@ -336,6 +340,7 @@ public final class RaftLoop {
                             taken.replica().snapshotTaken(taken.source());
                     case LoopEvent.ProgressAsked asked -> asked.promise().complete(List.of());
                     case LoopEvent.TransferAsked _,
+                            LoopEvent.TransferOffered _,
                             LoopEvent.EvictionAsked _,
                             LoopEvent.Received _,
                             LoopEvent.Written _,

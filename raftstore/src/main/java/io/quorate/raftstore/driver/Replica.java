@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 /// One replica of a group: drives the core, and hands on what it says to the network, the log writer
 /// and the state machine. Owned by the loop, where not said otherwise.
 public final class Replica implements Comparable<Replica> {
+    private static final long OFFER_PAUSE_NANOS = 10_000_000_000L;
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
 
     /// How often a replica says that it waits for a snapshot.
@@ -94,6 +95,11 @@ public final class Replica implements Comparable<Replica> {
 
     /// The term in which this replica leads; 0 if it does not.
     private long leadingTerm;
+
+    /// When leadership was last [offered][#offer].
+    private long offeredTerm;
+
+    private long offeredNanos;
 
     /// Leading, but the first entry of the term is not yet with the state machine.
     private boolean leadershipUntold;
@@ -504,6 +510,20 @@ public final class Replica implements Comparable<Replica> {
         if (!isAway) {
             raft.transferLeadership(target.value());
         }
+    }
+
+    /// Transfers only to a voter that has caught up, and seldom again after an offer in this term failed.
+    void offer(NodeId target, String reason) {
+        long now = around.env().clock().nanos();
+        if (leadingTerm == 0
+                || (offeredTerm == leadingTerm && now - offeredNanos < OFFER_PAUSE_NANOS)
+                || !progress().upToDate().contains(target)) {
+            return;
+        }
+        offeredTerm = leadingTerm;
+        offeredNanos = now;
+        logger.info("leadership transferred group={} to={} reason=\"{}\"", id(), target, reason);
+        raft.transferLeadership(target.value());
     }
 
     void changeMembers(LoopEvent.MembersAsked asked) {

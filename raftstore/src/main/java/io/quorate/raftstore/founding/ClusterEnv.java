@@ -8,6 +8,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RandomSource;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.env.usage.ResourceUse;
 import io.quorate.common.metrics.Metrics;
 import java.util.function.IntSupplier;
 
@@ -27,6 +28,11 @@ public record ClusterEnv(Env outer, Network network, IntSupplier version) implem
     @Override
     public int clusterVersion() {
         return version.getAsInt();
+    }
+
+    @Override
+    public ResourceUse resourceUse() {
+        return outer.resourceUse();
     }
 
     @Override

@@ -7,7 +7,15 @@ import org.jspecify.annotations.Nullable;
 /// A member as an operator needs to see it. Placement goes by heartbeats alone, which a node answers before it serves.
 ///
 /// @param underReplicated the groups that it leads with too few voters that are up to date; null if it did not say
-public record NodeHealth(NodeStatus status, State state, @Nullable Integer underReplicated) {
+/// @param use null if it did not say
+public record NodeHealth(
+        NodeStatus status, State state, @Nullable Integer underReplicated, @Nullable Use use) {
+    /// Over the last five seconds.
+    ///
+    /// @param cpuPercent of the processors that the node may use, by its own process
+    /// @param diskPercent of its capacity to read from disk or to apply log entries, whichever is greater
+    public record Use(int cpuPercent, int diskPercent) {}
+
     /// The order is that of the bytes in messages.
     public enum State {
         /// Serves clients, and has caught up since it last started, lost data or was cut off.
@@ -37,6 +45,6 @@ public record NodeHealth(NodeStatus status, State state, @Nullable Integer under
                     case UNREACHABLE -> State.UNREACHABLE;
                     case DEAD -> State.DEAD;
                 };
-        return new NodeHealth(status, state, null);
+        return new NodeHealth(status, state, null, null);
     }
 }

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param reports of the nodes that answered
 /// @param policy null while it is unknown; then no group is made smaller
-/// @param weighsLoad whether hot groups may be moved in this round
+/// @param goal null if leaders stay where they are
+/// @param maySpread whether leaders may be moved for capacity in this round
 record ClusterState(
         Roster roster,
         List<StoreReport> reports,
         PlacementConfig config,
         @Nullable ReplicaPolicy policy,
-        boolean weighsLoad) {
+        Home.@Nullable Goal goal,
+        boolean maySpread) {
 
     /// Whether every live node reported, so that counts of replicas and leaders can be compared.
     boolean isComplete() {

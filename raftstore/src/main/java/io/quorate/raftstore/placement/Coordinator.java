@@ -18,17 +18,21 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs the [Scheduler] for the whole cluster. Two coordinators at a time are safe, because a leader takes an operator
 /// only for the state that it was planned for. Owned by one thread.
 ///
 /// Collecting reports and planning are linear in the number of groups. After a plan without operators both are skipped
-/// until the stores' heartbeats show a change, except for the rounds that weigh load while a group may be hot.
+/// until the stores' heartbeats show a change, except for the rounds that may spread leaders while a node is short of
+/// capacity.
 final class Coordinator {
+    private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    /// A new leader needs a few rounds to measure its load; until then its node looks idler than it is.
-    private static final int ROUNDS_PER_LOAD_ROUND = 5;
+    /// A node's use shows the leaders that it was given only after some rounds; until then it looks idler than it is.
+    private static final int ROUNDS_PER_SPREAD = 10;
 
     /// A node is removed after so many rounds without a replica, by when operators in flight have taken effect.
     private static final int DRAINED_ROUNDS_MIN = 3;
@@ -41,6 +45,7 @@ final class Coordinator {
     private final Supplier<@Nullable ReplicaPolicy> policy;
     private final Consumer<NodeId> drained;
     private final TreeMap<NodeId, Integer> drainedRounds = new TreeMap<>();
+    private Home home;
     private long rounds;
     private long plannedRound;
     private final LongAdder plans;
@@ -49,23 +54,32 @@ final class Coordinator {
     private @Nullable Inputs settled;
 
     /// What a plan depends on, as far as that is known without reports.
-    private record Inputs(List<NodeInputs> nodes, @Nullable ReplicaPolicy policy) {}
+    private record Inputs(
+            List<NodeInputs> nodes, @Nullable ReplicaPolicy policy, Home.@Nullable Goal goal) {}
 
+    /// @param isIdleGuest whether it is not the home, and leads groups that are all idle
     private record NodeInputs(
             NodeRecord record,
             Liveness liveness,
             boolean isUsable,
             boolean hasSpareRoom,
-            boolean mayBeHot,
+            boolean isSteady,
+            boolean isShort,
+            boolean isIdleGuest,
             long reportStamp) {
-        static NodeInputs of(Roster.Sight node) {
+        static NodeInputs of(Roster.Sight node, Home.@Nullable Goal goal) {
             Greeting.Stats stats = node.stats();
+            Usage usage = stats.usage();
+            boolean isGuest =
+                    goal != null && !goal.home().equals(node.record().id()) && stats.leaders() > 0;
             return new NodeInputs(
                     node.record(),
                     node.liveness(),
                     node.isUsable(),
                     stats.hasSpareRoom(),
-                    stats.load() >= Balancer.HOT_LOAD,
+                    node.isSteady(),
+                    usage != null && usage.isShort(),
+                    isGuest && usage != null && usage.meanLoad() == 0,
                     stats.reportStamp());
         }
     }
@@ -79,26 +93,37 @@ final class Coordinator {
         this.config = config;
         this.policy = policy;
         this.drained = drained;
+        home = new Home(env.node());
         plans = env.metrics().counter("quorate_raftstore_placement_plans_total");
+    }
+
+    /// For a round in which another node coordinates, or none.
+    void rest() {
+        home = new Home(env.node());
+        settled = null;
     }
 
     void round(Roster roster) {
         rounds++;
+        Home.Goal goal = home.round(roster);
         Inputs inputs =
                 new Inputs(
-                        roster.nodes().values().stream().map(NodeInputs::of).toList(),
-                        policy.get());
-        boolean weighsLoad = rounds % ROUNDS_PER_LOAD_ROUND == 0;
+                        roster.nodes().values().stream()
+                                .map(node -> NodeInputs.of(node, goal))
+                                .toList(),
+                        policy.get(),
+                        goal);
+        boolean maySpread = rounds % ROUNDS_PER_SPREAD == 0;
         if (!inputs.equals(settled)
                 || rounds - plannedRound > SKIPPED_ROUNDS_MAX
-                || (weighsLoad && inputs.nodes().stream().anyMatch(NodeInputs::mayBeHot))) {
+                || (maySpread && inputs.nodes().stream().anyMatch(NodeInputs::isShort))) {
             plannedRound = rounds;
             settled = null;
-            plan(roster, inputs, weighsLoad);
+            plan(roster, inputs, maySpread);
         }
     }
 
-    private void plan(Roster roster, Inputs inputs, boolean weighsLoad) {
+    private void plan(Roster roster, Inputs inputs, boolean maySpread) {
         plans.increment();
         TreeMap<NodeId, Boolean> live = new TreeMap<>();
         roster.nodes()
@@ -113,16 +138,34 @@ final class Coordinator {
                         callAll(PlacementWire.REPORT, live),
                         config,
                         inputs.policy(),
-                        weighsLoad);
+                        inputs.goal(),
+                        maySpread);
         TreeMap<NodeId, List<Operator>> byLeader = new TreeMap<>();
         for (Operator operator : Scheduler.plan(state)) {
             byLeader.computeIfAbsent(operator.leader(), _ -> new ArrayList<>()).add(operator);
         }
+        byLeader.forEach((node, operators) -> noteSpread(roster.sightOf(node), operators));
         callAll(PlacementWire.OPERATORS, byLeader);
         List<NodeId> empty = state.drained();
         removeDrained(empty);
         if (state.isComplete() && byLeader.isEmpty() && empty.isEmpty()) {
             settled = inputs;
+        }
+    }
+
+    private void noteSpread(Roster.Sight node, List<Operator> operators) {
+        long spread =
+                operators.stream()
+                        .filter(operator ->
+                                operator.step() instanceof Operator.TransferLeader transfer
+                                        && transfer.reason() == Operator.Reason.SPREAD)
+                        .count();
+        Usage usage = node.stats().usage();
+        if (spread > 0 && usage != null) {
+            home.spread();
+            log.info(
+                    "node is short of capacity, leaders spread node={} leaders={} use={}% own_cpu={}% disk={}%",
+                    node.record().id(), spread, usage.recent(), usage.cpu(), usage.disk());
         }
     }
 

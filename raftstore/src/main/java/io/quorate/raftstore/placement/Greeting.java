@@ -13,6 +13,7 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
     /// @param hasSpareRoom whether it has enough free space to be given replicas for balance alone
     /// @param isStopping whether the node is handing over its leaders to stop
     /// @param reportStamp changes when the node's [StoreReport] does, apart from its loads
+    /// @param usage null before cluster version 3
     record Stats(
             int replicas,
             int leaders,
@@ -21,8 +22,9 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
             boolean hasRoom,
             boolean hasSpareRoom,
             boolean isStopping,
-            long reportStamp) {
-        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false, 0);
+            long reportStamp,
+            @Nullable Usage usage) {
+        static final Stats EMPTY = new Stats(0, 0, 0, false, true, true, false, 0, null);
 
         /// With what may have changed since the counts were taken.
         Stats asOfNow(boolean hasRoomNow, boolean isStoppingNow) {
@@ -34,7 +36,8 @@ record Greeting(Stats stats, long revision, @Nullable ClusterMap map) {
                     hasRoomNow,
                     hasSpareRoom,
                     isStoppingNow,
-                    reportStamp);
+                    reportStamp,
+                    usage);
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ final class HealthWatch {
     private final NodeDirectory directory;
     private final PlacementConfig config;
     private final Supplier<List<NodeStatus>> nodes;
+    private final Supplier<@Nullable Usage> usage;
 
     /// Counts starts, losses and partitions. The node has caught up while `recovered` equals it.
     private final AtomicLong setbacks = new AtomicLong(1);
@@ -84,11 +86,14 @@ final class HealthWatch {
     }
 
     /// @param callerLags whether a group that the answering node leads cannot count on the caller
-    private record Answer(State state, int underReplicated, boolean callerLags) {
+    private record Answer(
+            State state, int underReplicated, boolean callerLags, NodeHealth.Use use) {
         void write(ByteWriter out) {
             out.putByte(state.ordinal());
             out.putVarInt(underReplicated);
             out.putBoolean(callerLags);
+            out.putByte(use.cpuPercent());
+            out.putByte(use.diskPercent());
         }
 
         static Answer read(ByteReader in) {
@@ -96,7 +101,11 @@ final class HealthWatch {
             if (state >= State.values().length) {
                 throw new CorruptBytes("unknown node health " + state);
             }
-            return new Answer(State.values()[state], in.getVarInt(), in.getBoolean());
+            return new Answer(
+                    State.values()[state],
+                    in.getVarInt(),
+                    in.getBoolean(),
+                    new NodeHealth.Use(in.getByte(), in.getByte()));
         }
     }
 
@@ -106,12 +115,14 @@ final class HealthWatch {
             PlacementLoop.Store store,
             NodeDirectory directory,
             PlacementConfig config,
-            Supplier<List<NodeStatus>> nodes) {
+            Supplier<List<NodeStatus>> nodes,
+            Supplier<@Nullable Usage> usage) {
         this.env = env;
         this.store = store;
         this.directory = directory;
         this.config = config;
         this.nodes = nodes;
+        this.usage = usage;
         env.metrics().gauge("quorate_raftstore_under_replicated_groups", () -> underReplicated);
         env.network().serve(SERVICE, this::answer);
     }
@@ -124,11 +135,13 @@ final class HealthWatch {
         for (NodeStatus member : members) {
             Answer answer = answers.get(member.node().id());
             if (answer != null) {
-                health.add(new NodeHealth(member, answer.state(), answer.underReplicated()));
+                health.add(
+                        new NodeHealth(
+                                member, answer.state(), answer.underReplicated(), answer.use()));
             } else {
                 health.add(
                         isAsked(member)
-                                ? new NodeHealth(member, State.UNREACHABLE, null)
+                                ? new NodeHealth(member, State.UNREACHABLE, null, null)
                                 : NodeHealth.of(member));
             }
         }
@@ -181,7 +194,10 @@ final class HealthWatch {
                                 replica.isLeading() && !replica.upToDate().contains(caller))
                         .anyMatch(
                                 replica -> belongsEverywhere || replica.voters().contains(caller));
-        return new Answer(state, countUnderReplicated(replicas), callerLags);
+        Usage own = usage.get();
+        NodeHealth.Use use =
+                own == null ? new NodeHealth.Use(0, 0) : new NodeHealth.Use(own.cpu(), own.disk());
+        return new Answer(state, countUnderReplicated(replicas), callerLags, use);
     }
 
     private int countUnderReplicated(List<ReplicaProgress> replicas) {

@@ -9,10 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// What placement needs of a replica on this store. For any thread.
 public interface LocalGroup extends RaftGroup {
     /// An explicit call of [RaftGroup#transferLeadership].
-    record TransferRequest(NodeId target, long atNanos) {}
+    ///
+    /// @param keys those of the group at that time
+    record TransferRequest(NodeId target, long atNanos, @Nullable KeySpan keys) {}
 
     /// Transfers leadership without pinning it to the target.
     void handOver(NodeId target);
+
+    /// As [#handOver], but only if the target can take over at once: the group takes no writes meanwhile.
+    ///
+    /// @param reason for the log
+    void offerTo(NodeId target, String reason);
 
     /// Tells a node that is no member to destroy its replica.
     void evict(NodeId node);

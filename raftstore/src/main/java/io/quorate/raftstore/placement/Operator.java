@@ -11,7 +11,24 @@ record Operator(GroupId group, NodeId leader, long term, Membership members, Ste
 
     record ChangeMembers(MemberChange change) implements Step {}
 
-    record TransferLeader(NodeId target) implements Step {}
+    record TransferLeader(NodeId target, Reason reason) implements Step {}
+
+    /// Why a leader moves. The order is that of the bytes in messages.
+    enum Reason {
+        UNSTATED("placement asked for it"),
+        GATHER("leaders stay together while their node has capacity"),
+        SPREAD("this node is short of CPU or disk capacity"),
+        PIN("it was placed by hand"),
+        DECOMMISSION("this node is being decommissioned"),
+        MERGE("the region moves to its neighbour's nodes for a merge"),
+        REPLICA_MOVE("this node's replica moves to another node");
+
+        final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+    }
 
     /// The node missed its removal from the group and still holds a replica.
     record Evict(NodeId node) implements Step {}

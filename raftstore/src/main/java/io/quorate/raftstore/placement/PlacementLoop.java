@@ -17,21 +17,22 @@ import io.quorate.raftstore.api.ProposeResult;
 import io.quorate.raftstore.api.ReplicaPolicy;
 import io.quorate.raftstore.internal.NodeHealth;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A store's part in placement: it reports its groups and carries out operators. It also hands over leadership by
-/// itself: while its disk is full, before it stops, and back to a lost leader that has returned.
+/// itself: while its disk is full, before it stops, and, before cluster version 3, back to a lost leader that has returned.
 public final class PlacementLoop {
     private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
     private static final long NANOS_PER_MILLI = 1_000_000L;
@@ -39,7 +40,10 @@ public final class PlacementLoop {
     /// Per round: a group takes no writes while its leader changes.
     private static final int HANDED_BACK_MAX = 16;
 
-    private static final long PIN_MILLIS = 600_000;
+    /// A group with less than one in so many of a node's operations is moved whole, and need not be split.
+    private static final int SPLIT_SHARE = 4;
+
+    private static final long AMPLE_BYTES_MIN = 8L << 30;
     private static final long SPARE_BYTES_MIN = 1L << 30;
     private static final long RESIGN_POLL_NANOS = 20 * NANOS_PER_MILLI;
     private static final int POLLS_PER_RESIGN_ATTEMPT = 25;
@@ -54,16 +58,17 @@ public final class PlacementLoop {
     private final GroupFeed.Reader changedGroups;
     private final GroupFeed.Reader requestedGroups;
 
-    /// Kept here because a request outlasts the replica that took it.
-    private final Map<GroupId, LocalGroup.TransferRequest> transferRequests =
-            new ConcurrentSkipListMap<>();
-
+    private final UsageMeter usageMeter = new UsageMeter();
+    private final Pins pins;
     private final LongAdder changes;
     private final LongAdder transfers;
     private final Promise<Boolean> stopped = new Promise<>();
     private final List<Tasks.Task> tasks;
     private volatile Greeting.Stats stats = Greeting.Stats.EMPTY;
     private volatile boolean isStopping;
+
+    /// Also before it may be told in heartbeats. Null before the first round.
+    private volatile @Nullable Usage usage;
 
     /// The store that the loop runs on. For any thread.
     public interface Store {
@@ -87,6 +92,12 @@ public final class PlacementLoop {
 
         /// As [io.quorate.raftstore.RaftStore#reportServing].
         NodeHealth.State serving();
+
+        /// For how long an applier has been busy so far, on average.
+        long applyNanos();
+
+        /// As [io.quorate.raftstore.RaftStore#reportStatements].
+        long statements();
     }
 
     /// Starts the loop. The parameters are those of [io.quorate.raftstore.RaftStore#place].
@@ -100,6 +111,7 @@ public final class PlacementLoop {
         this.env = env;
         this.config = config;
         this.store = store;
+        pins = new Pins(env, store::group);
         changedGroups = store.changes().reader();
         requestedGroups = store.requests().reader();
         watch =
@@ -108,7 +120,7 @@ public final class PlacementLoop {
                         directory,
                         config,
                         () -> stats.asOfNow(!store.isDiskFull(), isStopping));
-        health = new HealthWatch(env, store, directory, config, this::nodes);
+        health = new HealthWatch(env, store, directory, config, this::nodes, () -> usage);
         changes = env.metrics().counter("quorate_raftstore_placement_changes_total");
         transfers = env.metrics().counter("quorate_raftstore_placement_transfers_total");
         env.metrics().gauge("quorate_raftstore_voting_replicas_count", this::countVoting);
@@ -163,6 +175,19 @@ public final class PlacementLoop {
         return group == null || watch.roster().majorityHasRoom(group.status().voters());
     }
 
+    /// As [io.quorate.raftstore.RaftStore#wouldSpread].
+    public boolean wouldSpread(GroupId id) {
+        Greeting.Stats own = stats;
+        Usage here = own.usage();
+        if (here == null) {
+            return env.clusterVersion() < PlacementWire.USAGE_CLUSTER_VERSION;
+        }
+        return here.isShort()
+                && SPLIT_SHARE * meter.loadOf(id) >= own.load()
+                && !pins.own().contains(id)
+                && watch.roster().hasCapacityBeside(here);
+    }
+
     /// As [io.quorate.raftstore.RaftStore#resign].
     public void resign(long timeoutNanos) {
         isStopping = true;
@@ -174,6 +199,7 @@ public final class PlacementLoop {
                 return;
             }
             if (poll % POLLS_PER_RESIGN_ATTEMPT == 0) {
+                log.info("node stops, leadership handed over groups={}", heirs.size());
                 heirs.forEach(LocalGroup::handOver);
             }
             env.tasks().sleepNanos(RESIGN_POLL_NANOS);
@@ -204,6 +230,8 @@ public final class PlacementLoop {
                                 .noneMatch(Roster.Sight::isLive);
         if (isCoordinator) {
             coordinator.round(roster);
+        } else {
+            coordinator.rest();
         }
     }
 
@@ -220,19 +248,21 @@ public final class PlacementLoop {
                                 heir);
                         group.handOver(heir);
                     });
-        } else {
+        } else if (stats.usage() == null) {
             handBack(roster);
         }
     }
 
     private Greeting.Stats count() {
-        // Pins change with their age.
-        boolean isReportChanged = !transferRequests.isEmpty();
-        for (GroupId id : changedGroups.take()) {
+        boolean isReportChanged = false;
+        Collection<GroupId> changed = changedGroups.take();
+        for (GroupId id : changed) {
             LocalGroup group = store.group(id);
             isReportChanged |= census.update(id, group);
             meter.watch(id, group);
         }
+        pins.update(changed);
+        isReportChanged |= pins.maintain();
         for (GroupId id : requestedGroups.take()) {
             if (!meter.isWatched(id)) {
                 meter.watch(id, store.group(id));
@@ -242,28 +272,36 @@ public final class PlacementLoop {
         isReportChanged |= meter.sample(nowNanos);
         LocalGroup oracle = store.group(GroupId.ORACLE);
         boolean votesInOracle = oracle != null && oracle.status().voters().contains(env.node());
-        boolean hasSpareRoom = env.disk().freeBytes() >= SPARE_BYTES_MIN;
+        long freeBytes = env.disk().freeBytes();
+        usage =
+                usageMeter.add(
+                        new UsageMeter.Reading(
+                                nowNanos,
+                                env.resourceUse(),
+                                store.applyNanos(),
+                                store.statements(),
+                                meter.total()),
+                        freeBytes >= AMPLE_BYTES_MIN,
+                        pins.own().stream().mapToLong(meter::loadOf).sum());
         return new Greeting.Stats(
                 census.replicas(),
                 census.leaders(),
                 meter.total(),
                 votesInOracle,
                 !store.isDiskFull(),
-                hasSpareRoom,
+                freeBytes >= SPARE_BYTES_MIN,
                 false,
-                isReportChanged ? nowNanos : stats.reportStamp());
+                isReportChanged ? nowNanos : stats.reportStamp(),
+                env.clusterVersion() >= PlacementWire.USAGE_CLUSTER_VERSION ? usage : null);
     }
 
-    /// The groups that are led here and can be led elsewhere.
+    /// The groups that are led here and can be led elsewhere. Those with the same voters stay together.
     private Map<LocalGroup, NodeId> heirs(Roster roster, int attempt) {
         Map<LocalGroup, NodeId> heirs = new LinkedHashMap<>();
         for (LocalGroup group : store.groups()) {
             GroupStatus status = group.status();
             NodeId heir =
-                    status.leading()
-                            ? roster.heir(
-                                    status.members(), env.node(), group.id().value() + attempt)
-                            : null;
+                    status.leading() ? roster.heir(status.members(), env.node(), attempt) : null;
             if (heir != null) {
                 heirs.put(group, heir);
             }
@@ -310,31 +348,15 @@ public final class PlacementLoop {
                 followed.add(id);
             }
             memberships.add(status.members());
-            LocalGroup.TransferRequest request = group.lastTransferRequest();
-            if (request != null) {
-                transferRequests.put(id, request);
-            }
         }
+        pins.update(Stream.concat(led.stream().map(GroupReport::id), followed.stream()).toList());
         List<NodeId> peers =
                 memberships.stream()
                         .flatMap(members -> members.all().stream())
                         .distinct()
                         .sorted()
                         .toList();
-        return new StoreReport(env.node(), led, followed, pins(), peers);
-    }
-
-    private List<StoreReport.Pin> pins() {
-        List<StoreReport.Pin> pins = new ArrayList<>();
-        transferRequests.forEach((group, request) -> {
-            long ageMillis = (env.clock().nanos() - request.atNanos()) / NANOS_PER_MILLI;
-            if (ageMillis < PIN_MILLIS) {
-                pins.add(new StoreReport.Pin(group, request.target(), ageMillis));
-            } else {
-                transferRequests.remove(group, request);
-            }
-        });
-        return pins;
+        return new StoreReport(env.node(), led, followed, pins.report(), peers);
     }
 
     /// Does not wait: the outcome shows in a later report.
@@ -361,10 +383,9 @@ public final class PlacementLoop {
                                             change);
                                 }
                             });
-            case Operator.TransferLeader(NodeId target) -> {
+            case Operator.TransferLeader(NodeId target, Operator.Reason reason) -> {
                 transfers.increment();
-                log.info("leadership transferred group={} to={}", group.id(), target);
-                group.handOver(target);
+                group.offerTo(target, reason.text);
             }
             case Operator.Evict(NodeId node) -> group.evict(node);
         }

@@ -13,18 +13,25 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.Membership;
+import io.quorate.raftstore.placement.Operator.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The services of placement and their bytes: a version, then the fields. Described in
 /// `docs/internals/rpc.md`.
 final class PlacementWire {
     private static final int VERSION = 3;
 
-    private static final Codec<Greeting> GREETINGS =
-            codec(PlacementWire::writeGreeting, PlacementWire::readGreeting);
+    /// Of a greeting that begins with the node's usage.
+    private static final int USAGE_VERSION = 4;
+
+    /// From this cluster version on, greetings have a usage and transfers a reason.
+    static final int USAGE_CLUSTER_VERSION = 3;
+
+    private static final Codec<Greeting> GREETINGS = new Greetings();
     private static final Codec<Boolean> NOTHING = codec((_, _) -> {}, _ -> true);
 
     static final Network.Service<Greeting, Greeting> GREETING =
@@ -52,6 +59,60 @@ final class PlacementWire {
         return new VersionedFields<>("a placement message", VERSION, writer, reader);
     }
 
+    private static final class Greetings implements Codec<Greeting> {
+        @Override
+        public void write(Greeting greeting, ByteWriter out) {
+            Usage usage = greeting.stats().usage();
+            out.putByte(usage == null ? VERSION : USAGE_VERSION);
+            if (usage != null) {
+                writeUsage(usage, out);
+            }
+            writeGreeting(greeting, out);
+        }
+
+        @Override
+        public Greeting read(ByteReader in) {
+            int version = in.getByte();
+            if (version != VERSION && version != USAGE_VERSION) {
+                throw new CorruptBytes("a greeting has the unknown version " + version);
+            }
+            return readGreeting(version == USAGE_VERSION ? readUsage(in) : null, in);
+        }
+    }
+
+    private static void writeUsage(Usage usage, ByteWriter out) {
+        out.putLong(usage.processorSet());
+        out.putVarInt(usage.processors());
+        out.putByte(usage.cpu());
+        out.putByte(usage.disk());
+        out.putByte(usage.recent());
+        out.putByte(usage.sustained());
+        out.putByte(usage.ofLeaders());
+        out.putBoolean(usage.isShort());
+        out.putBoolean(usage.hasAmpleRoom());
+        out.putVarLong(usage.meanLoad());
+        out.putVarLong(usage.pinnedLoad());
+        out.putVarLong(usage.statements());
+        out.putBoolean(usage.hasSteadyClients());
+    }
+
+    private static Usage readUsage(ByteReader in) {
+        return new Usage(
+                in.getLong(),
+                in.getVarInt(),
+                in.getByte(),
+                in.getByte(),
+                in.getByte(),
+                in.getByte(),
+                in.getByte(),
+                in.getBoolean(),
+                in.getBoolean(),
+                in.getVarLong(),
+                in.getVarLong(),
+                in.getVarLong(),
+                in.getBoolean());
+    }
+
     private static void writeGreeting(Greeting greeting, ByteWriter out) {
         Greeting.Stats stats = greeting.stats();
         out.putVarInt(stats.replicas());
@@ -70,7 +131,7 @@ final class PlacementWire {
         }
     }
 
-    private static Greeting readGreeting(ByteReader in) {
+    private static Greeting readGreeting(@Nullable Usage usage, ByteReader in) {
         return new Greeting(
                 new Greeting.Stats(
                         in.getVarInt(),
@@ -80,7 +141,8 @@ final class PlacementWire {
                         in.getBoolean(),
                         in.getBoolean(),
                         in.getBoolean(),
-                        in.getLong()),
+                        in.getLong(),
+                        usage),
                 in.getVarLong(),
                 in.getBoolean() ? ClusterMap.read(in) : null);
     }
@@ -159,9 +221,12 @@ final class PlacementWire {
                 out.putByte(1);
                 writeList(change.parts(), out, PlacementWire::writePart);
             }
-            case Operator.TransferLeader(NodeId target) -> {
-                out.putByte(2);
+            case Operator.TransferLeader(NodeId target, Reason reason) -> {
+                out.putByte(reason == Reason.UNSTATED ? 2 : 4);
                 writeNode(target, out);
+                if (reason != Reason.UNSTATED) {
+                    out.putByte(reason.ordinal());
+                }
             }
             case Operator.Evict(NodeId node) -> {
                 out.putByte(3);
@@ -180,10 +245,19 @@ final class PlacementWire {
                     case 1 ->
                             new Operator.ChangeMembers(
                                     new MemberChange(readList(in, PlacementWire::readPart)));
-                    case 2 -> new Operator.TransferLeader(readNode(in));
+                    case 2 -> new Operator.TransferLeader(readNode(in), Reason.UNSTATED);
                     case 3 -> new Operator.Evict(readNode(in));
+                    case 4 -> new Operator.TransferLeader(readNode(in), readReason(in));
                     default -> throw new CorruptBytes("unknown kind of operator");
                 });
+    }
+
+    private static Reason readReason(ByteReader in) {
+        int reason = in.getByte();
+        if (reason >= Reason.values().length) {
+            throw new CorruptBytes("unknown reason for a transfer " + reason);
+        }
+        return Reason.values()[reason];
     }
 
     private static void writePart(MemberChange.Part part, ByteWriter out) {

@@ -6,6 +6,7 @@ import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.KeySpan;
 import io.quorate.raftstore.api.MemberChange;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.Unpinned;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,14 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The operators of one round, and the cluster as it will be once they are done. Enforces the limits per node.
 final class Plan {
-    /// Per node and round: a group takes no writes while its leader changes.
-    private static final int TRANSFERS_MAX = 16;
+    /// Per node and round. A group takes no writes while its leader changes, so fewer move that have load.
+    private static final int TRANSFERS_MAX = 256;
 
-    /// A node that leads far more groups than the target, as after a restart or many splits, hands over cold ones
-    /// faster: one in so many of the difference, up to the second limit.
-    private static final int SURPLUS_SHARE = 8;
-
-    private static final int COLD_TRANSFERS_MAX = 256;
+    private static final int LOADED_TRANSFERS_MAX = 64;
 
     /// A node receives replicas from so many leaders at their full rate.
     private static final int SENDERS_PER_RECEIVER = 3;
@@ -36,6 +33,9 @@ final class Plan {
     final List<PlannedGroup> groups = new ArrayList<>();
     final List<StoreTally> usable = new ArrayList<>();
     final Targets targets;
+
+    /// Null if leaders stay where they are.
+    final @Nullable StoreTally home;
 
     private final ClusterState state;
     private final Map<NodeId, StoreTally> stores = new HashMap<>();
@@ -50,7 +50,10 @@ final class Plan {
         }
         Map<GroupId, PlannedGroup> byId = readGroups();
         groups.forEach(Plan::count);
+        stores.values()
+                .forEach(node -> node.usePerLoad = node.use / (double) Math.max(1, node.load));
         readPins(byId);
+        home = readGoal();
         pairForMerges(byId);
         evictStaleReplicas(byId);
         targets = new Targets(usable, SENDERS_PER_RECEIVER * state.config().fillingMax());
@@ -85,26 +88,36 @@ final class Plan {
     }
 
     /// Does nothing if the leader's node has reached its limit.
-    void transfer(PlannedGroup group, StoreTally target) {
+    void transfer(PlannedGroup group, StoreTally target, Operator.Reason reason) {
         StoreTally source = group.leader;
-        int surplus = group.report.load() < Balancer.HOT_LOAD ? source.leaders - target.leaders : 0;
-        if (source.transfers
-                >= Math.clamp(surplus / SURPLUS_SHARE, TRANSFERS_MAX, COLD_TRANSFERS_MAX)) {
+        boolean isLoaded = group.report.load() > 0;
+        if (source.transfers >= TRANSFERS_MAX
+                || (isLoaded && source.loadedTransfers >= LOADED_TRANSFERS_MAX)) {
             return;
         }
         source.transfers++;
+        source.loadedTransfers += isLoaded ? 1 : 0;
         if (!group.isOracle()) {
             source.leaders--;
             target.leaders++;
             shiftLoad(group, target);
         }
-        add(group, new Operator.TransferLeader(target.id));
+        // A node that tells no usage may be of a release that knows no reasons.
+        add(
+                group,
+                new Operator.TransferLeader(
+                        target.id, source.usage == null ? Operator.Reason.UNSTATED : reason));
     }
 
     /// Notes that `target` is going to lead the group.
     void shiftLoad(PlannedGroup group, StoreTally target) {
-        group.leader.load -= group.report.load();
+        StoreTally source = group.leader;
+        source.load -= group.report.load();
         target.load += group.report.load();
+        if (source.usage != null && target.usage != null) {
+            source.use -= group.use();
+            target.use += source.usage.scaledTo(target.usage, group.use());
+        }
     }
 
     private void add(PlannedGroup group, Operator.Step step) {
@@ -163,20 +176,55 @@ final class Plan {
         }
     }
 
-    /// Each former leader reports its own pin; the newest counts. An old pin that was not followed is void.
+    /// Each node reports the requests that it got; the newest counts. A pin that its target reports itself holds for good.
+    /// Any other is void if it is old and was not followed.
     private void readPins(Map<GroupId, PlannedGroup> byId) {
+        record Held(GroupId group, NodeId by) {}
         List<StoreReport.Pin> pins = new ArrayList<>();
-        state.reports().forEach(report -> pins.addAll(report.pins()));
+        Set<Held> held = new HashSet<>();
+        for (StoreReport report : state.reports()) {
+            for (StoreReport.Pin pin : report.pins()) {
+                pins.add(pin);
+                if (pin.target().equals(report.node())) {
+                    held.add(new Held(pin.group(), pin.target()));
+                }
+            }
+        }
         pins.sort(Comparator.comparingLong(StoreReport.Pin::ageMillis));
         Set<GroupId> seen = new HashSet<>();
         for (StoreReport.Pin pin : pins) {
             PlannedGroup group = byId.get(pin.group());
-            if (group != null && seen.add(pin.group())) {
+            if (group != null && seen.add(pin.group()) && !pin.target().equals(Unpinned.ANYWHERE)) {
                 StoreTally target = store(pin.target());
-                boolean isFresh = pin.ageMillis() < FRESH_PIN_MILLIS;
-                group.pinned = isFresh || target == group.leader ? target : null;
+                boolean holds =
+                        target == group.leader
+                                || pin.ageMillis() < FRESH_PIN_MILLIS
+                                || held.contains(new Held(pin.group(), pin.target()));
+                group.pinned = holds ? target : null;
             }
         }
+    }
+
+    /// Returns the home.
+    private @Nullable StoreTally readGoal() {
+        Home.Goal goal = state.goal();
+        if (goal == null) {
+            return null;
+        }
+        StoreTally chosen = store(goal.home());
+        chosen.isHome = true;
+        chosen.extraReplicas =
+                chosen.hasSpareRoom && !goal.isOverloaded() ? Home.EXTRA_REPLICAS : 0;
+        goal.gathered().forEach(node -> store(node).isGathered = true);
+        for (PlannedGroup group : groups) {
+            StoreTally leader = group.leader;
+            boolean isIdle =
+                    leader.isIdle() && group.report.isSettled() && group.report.load() == 0;
+            group.belongsHome =
+                    group.pinned == null
+                            && (leader.isHome || leader.isGathered || isIdle || group.isOracle());
+        }
+        return chosen;
     }
 
     /// A group is in one pair at a time, so that no group follows an anchor that moves itself. Repairs and pins go first.

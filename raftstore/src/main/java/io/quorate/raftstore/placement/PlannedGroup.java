@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A group during one run of the [Scheduler].
 final class PlannedGroup {
+    /// Reads and log entries per second from which a group is hot.
+    private static final long HOT_LOAD = 50;
+
     final GroupReport report;
     final StoreTally leader;
     final List<StoreTally> voters;
@@ -25,6 +28,9 @@ final class PlannedGroup {
     /// Whether the group has or is an anchor. It is not moved for balance then.
     boolean isPaired;
 
+    /// Whether the [Home] is to lead it.
+    boolean belongsHome;
+
     /// Whether the group gets no further operator in this round.
     boolean isBusy;
 
@@ -39,7 +45,7 @@ final class PlannedGroup {
         isBusy = members.isJoint();
     }
 
-    /// The oracle's group is small and every transaction waits for it, so it is never moved for balance.
+    /// The oracle's group is small and every transaction waits for it, so it is never moved for balance or capacity.
     boolean isOracle() {
         return report.id().equals(GroupId.ORACLE);
     }
@@ -65,8 +71,38 @@ final class PlannedGroup {
                 && isHealthy();
     }
 
-    boolean leaderMayMove() {
-        return pinned == null && report.isSettled();
+    boolean isHot() {
+        return report.load() >= HOT_LOAD;
+    }
+
+    /// Its estimated part of its leader's use.
+    double use() {
+        return leader.usePerLoad * (double) report.load();
+    }
+
+    /// Whether the leader's own replica may move for balance. A busy leader that was spread stays.
+    boolean leaderMayLeave() {
+        return pinned == null && !isPaired && !isOracle() && (report.load() == 0 || leader.isHome);
+    }
+
+    /// The node's replicas, as they count when this group is balanced.
+    int weightOf(StoreTally node) {
+        return node.replicas - (belongsHome ? (isHot() ? 2 : 1) * node.extraReplicas : 0);
+    }
+
+    /// The voter that `successor` is to replace. If that is the leader, it hands over first.
+    @Nullable StoreTally leaverFor(StoreTally successor) {
+        StoreTally follower = weakestFollower(successor);
+        if (follower == null || weakness(leader, successor) <= weakness(follower, successor)) {
+            return follower;
+        }
+        // The successor is to lead, but is in the leader's zone.
+        boolean isToLead =
+                (belongsHome && successor.isHome)
+                        || (leader.isShort() && pinned == null && report.load() > 0);
+        boolean makesWay = isToLead && !keepsSpread(follower, successor);
+        boolean isSurplus = leaderMayLeave() && weightOf(leader) > successor.replicas;
+        return (makesWay || isSurplus) && keepsSpread(leader, successor) ? leader : follower;
     }
 
     boolean contains(StoreTally node) {
@@ -121,6 +157,6 @@ final class PlannedGroup {
         int crowding =
                 votersIn(voter.zone, voter)
                         + (successor != null && successor.zone.equals(voter.zone) ? 1 : 0);
-        return ((long) health << 48) + ((long) crowding << 32) + voter.replicas;
+        return ((long) health << 48) + ((long) crowding << 32) + weightOf(voter);
     }
 }

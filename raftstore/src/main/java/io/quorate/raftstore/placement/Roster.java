@@ -45,6 +45,18 @@ record Roster(SortedMap<NodeId, Sight> nodes) {
         return sight.isUsable() && sight.isSteady();
     }
 
+    /// Whether a node on other processors could take leaders.
+    boolean hasCapacityBeside(Usage busy) {
+        return nodes.values().stream()
+                .anyMatch(node -> {
+                    Usage usage = node.stats().usage();
+                    return node.isUsable()
+                            && usage != null
+                            && !usage.sharesProcessorsWith(busy)
+                            && usage.recent() < Usage.RELIEVED;
+                });
+    }
+
     /// False if the live voters with room are no majority, and another live one has none.
     boolean majorityHasRoom(List<NodeId> voters) {
         List<Sight> live = voters.stream().map(this::sightOf).filter(Sight::isLive).toList();
@@ -60,7 +72,7 @@ record Roster(SortedMap<NodeId, Sight> nodes) {
                         .toList();
         List<NodeId> staying = able.stream().filter(voter -> sightOf(voter).isUsable()).toList();
         List<NodeId> heirs = staying.isEmpty() ? able : staying;
-        // The ids of groups may all be even.
+        // Salts may all be even.
         int hash = Long.toString(salt).hashCode();
         return heirs.isEmpty() ? null : heirs.get(Math.floorMod(hash, heirs.size()));
     }

@@ -1,6 +1,7 @@
 package io.quorate.raftstore.placement;
 
 import io.quorate.raftstore.api.MemberChange;
+import io.quorate.raftstore.placement.Operator.Reason;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// decided afresh, from what is reported then.
 ///
 /// In order of priority: finish moves, restore missing and dead voters, drain nodes, follow pins, bring together
-/// groups that are to merge, spread over zones, and then [Balancer].
+/// groups that are to merge, spread over zones, then [LeaderPlacement] and [Balancer].
 final class Scheduler {
     private final Plan plan;
 
@@ -27,8 +28,16 @@ final class Scheduler {
         scheduler.forEachIdle(scheduler::finishMove);
         scheduler.forEachIdle(scheduler::repair);
         scheduler.forEachIdle(scheduler::improve);
+        scheduler.forEachIdle(scheduler::followPin);
         if (state.isComplete()) {
-            new Balancer(plan).balance(state.weighsLoad());
+            if (plan.home != null) {
+                LeaderPlacement leaders = new LeaderPlacement(plan, plan.home);
+                leaders.gather();
+                if (state.maySpread()) {
+                    leaders.spread();
+                }
+            }
+            new Balancer(plan).balance(state.maySpread());
         }
         return plan.operators();
     }
@@ -59,7 +68,9 @@ final class Scheduler {
         } else if (group.lacksVoters()) {
             plan.change(group, MemberChange.promote(learner.id));
         } else if (!replacesLeaver && group.leader.isDraining) {
-            handOver(group);
+            handOver(group, Reason.DECOMMISSION);
+        } else if (group.leaverFor(learner) == group.leader) {
+            handOver(group, Reason.REPLICA_MOVE);
         } else if (weakest != null
                 && (replacesLeaver
                         || learner == group.pinned
@@ -105,8 +116,20 @@ final class Scheduler {
         }
     }
 
+    /// As after a restart of the node to which the leader is pinned.
+    private void followPin(PlannedGroup group) {
+        StoreTally pinned = group.pinned;
+        if (pinned != null
+                && pinned != group.leader
+                && pinned.isUsable
+                && pinned.isSteady
+                && group.voters.contains(pinned)) {
+            plan.transfer(group, pinned, Reason.PIN);
+        }
+    }
+
     private void drain(PlannedGroup group) {
-        if (group.leader.isDraining && handOver(group)) {
+        if (group.leader.isDraining && handOver(group, Reason.DECOMMISSION)) {
             return;
         }
         StoreTally weakest = group.weakestFollower(null);
@@ -121,7 +144,7 @@ final class Scheduler {
         if (!shared.isEmpty() && !shared.contains(group.leader)) {
             StoreTally heir = Balancer.least(shared, node -> node.leaders);
             if (heir != null) {
-                plan.transfer(group, heir);
+                plan.transfer(group, heir, Reason.MERGE);
             }
             return;
         }
@@ -157,10 +180,13 @@ final class Scheduler {
     }
 
     /// False if no other voter can lead.
-    private boolean handOver(PlannedGroup group) {
-        StoreTally heir = Balancer.least(group.voters, node -> node.leaders);
+    private boolean handOver(PlannedGroup group, Reason reason) {
+        List<StoreTally> others =
+                group.voters.stream().filter(node -> node != group.leader).toList();
+        StoreTally heir =
+                Balancer.least(others, node -> node.isHome && !node.isShort() ? -1 : node.leaders);
         if (heir != null) {
-            plan.transfer(group, heir);
+            plan.transfer(group, heir, reason);
         }
         return heir != null;
     }

@@ -20,16 +20,31 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// A cluster reduced to what the scheduler sees, in which an operator takes effect at once. Fails if one leaves a group
+/// A cluster reduced to what the scheduler sees, in which an operator takes effect at once. The first home is node 3. Fails if one leaves a group
 /// with fewer than three voters or without a live majority.
 final class ModelCluster {
     private static final int ROUNDS_MAX = 2_000;
+
+    /// Longer than anything that the [Home] waits for.
+    private static final int QUIET_ROUNDS = 32;
 
     final List<GroupReport> groups = new ArrayList<>();
     private final TreeMap<NodeId, Roster.Sight> nodes = new TreeMap<>();
     private final List<StoreReport.Pin> pins = new ArrayList<>();
     private final SplittableRandom random;
+    private final Home home = new Home(new NodeId(3));
+    private final TreeMap<NodeId, Long> statements = new TreeMap<>();
+    private long rounds;
     int replicaMoves;
+    int transfers;
+
+    /// The load at which a node is fully used.
+    long capacity = Long.MAX_VALUE;
+
+    boolean isOneHost;
+
+    /// Whether the nodes tell their usage, as from cluster version 3.
+    boolean tellsUsage = true;
 
     ModelCluster(long seed) {
         random = new SplittableRandom(seed);
@@ -96,6 +111,73 @@ final class ModelCluster {
         return nodes.get(node).record();
     }
 
+    void setLoad(long each) {
+        groups.replaceAll(group ->
+                new GroupReport(
+                        group.id(),
+                        group.leader(),
+                        1,
+                        group.members(),
+                        group.keys(),
+                        each,
+                        true,
+                        null));
+    }
+
+    void setStatements(int node, long perSecond) {
+        statements.put(new NodeId(node), perSecond);
+    }
+
+    /// The nodes that lead anything.
+    List<Integer> leaders() {
+        return groups.stream().map(group -> group.leader().value()).distinct().sorted().toList();
+    }
+
+    /// Heartbeats that show the present leaders at once.
+    private void measure(NodeId node, StoreReport report) {
+        long load = report.led().stream().mapToLong(GroupReport::load).sum();
+        long pinned =
+                pins.stream()
+                        .filter(pin -> pin.target().equals(node))
+                        .mapToLong(pin -> groups.get(placeOf(pin.group())).load())
+                        .sum();
+        int use = (int) Math.min(100, 100 * load / capacity);
+        long sent = statements.getOrDefault(node, 0L);
+        Usage usage =
+                new Usage(
+                        isOneHost ? 0 : node.value(),
+                        1,
+                        use,
+                        0,
+                        use,
+                        use,
+                        use,
+                        use >= Usage.SHORT,
+                        true,
+                        load,
+                        pinned,
+                        sent,
+                        sent > 0);
+        int leaders = report.led().size();
+        Greeting.Stats stats =
+                new Greeting.Stats(
+                        leaders + report.followed().size(),
+                        leaders,
+                        load,
+                        false,
+                        true,
+                        true,
+                        false,
+                        0,
+                        tellsUsage ? usage : null);
+        nodes.put(node, new Roster.Sight(record(node), Liveness.LIVE, true, stats));
+    }
+
+    private static int placeOf(GroupId group) {
+        return Math.toIntExact(group.value() - 2);
+    }
+
+    /// Begins a round.
     ClusterState state() {
         TreeMap<NodeId, StoreReport> reports = new TreeMap<>();
         for (NodeId node : nodes.keySet()) {
@@ -118,19 +200,26 @@ final class ModelCluster {
                 }
             }
         }
+        reports.forEach(this::measure);
+        Home.Goal goal = home.round(new Roster(nodes));
         return new ClusterState(
                 new Roster(nodes),
                 List.copyOf(reports.values()),
                 PlacementConfig.STANDARD,
                 ReplicaPolicy.DEFAULT,
-                true);
+                goal,
+                rounds++ % 10 == 0);
     }
 
     /// Runs until the scheduler wants nothing, losing one operator in five.
     void converge() {
-        for (int round = 0; round < ROUNDS_MAX; round++) {
+        for (int round = 0, quiet = 0; round < ROUNDS_MAX; round++) {
             List<Operator> operators = Scheduler.plan(state());
-            if (operators.isEmpty()) {
+            quiet = operators.isEmpty() ? quiet + 1 : 0;
+            for (; quiet > 0 && rounds % 10 != 0; rounds++, quiet++) {
+                home.round(new Roster(nodes));
+            }
+            if (quiet >= QUIET_ROUNDS) {
                 return;
             }
             operators.stream().filter(_ -> random.nextInt(5) > 0).forEach(this::apply);
@@ -152,10 +241,14 @@ final class ModelCluster {
     }
 
     private void apply(Operator operator) {
-        int place = Math.toIntExact(operator.group().value() - 2);
+        int place = placeOf(operator.group());
         GroupReport group = groups.get(place);
         switch (operator.step()) {
-            case Operator.TransferLeader(NodeId target) -> {
+            case Operator.TransferLeader(NodeId target, Operator.Reason reason) -> {
+                transfers++;
+                if (reason == Operator.Reason.SPREAD) {
+                    home.spread();
+                }
                 assertThat(group.members().voters()).contains(target);
                 groups.set(place, with(group, target, group.members()));
             }

@@ -12,6 +12,7 @@ import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.NodeStatus.Liveness;
 import io.quorate.raftstore.api.PlacementConfig;
 import io.quorate.raftstore.api.ReplicaPolicy;
+import io.quorate.raftstore.internal.Unpinned;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -101,7 +102,7 @@ class SchedulerTest {
     void aFreshPinBringsAReplicaToItsTarget() {
         assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 1_000))).isEqualTo("learner 4");
         assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 90_000))).isEqualTo("nothing");
-        assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 9_000), pin(2, 1_000)))
+        assertThat(plan("1 2 3 4", null, report("1 2 3"), pin(4, 9_000), pin(1, 1_000)))
                 .isEqualTo("nothing");
     }
 
@@ -134,6 +135,22 @@ class SchedulerTest {
                 new StoreReport(one, List.of(anchor), List.of(), List.of(), List.of());
         assertThat(plan(nodes, ReplicaPolicy.DEFAULT, ofAnchor, report(partner)))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aPinThatItsTargetReportsBringsTheLeaderBackUnlessItWasReleased() {
+        StoreReport held = pin(2, 86_400_000);
+        assertThat(plan("1 2 3", null, report("1 2 3"), held)).isEqualTo("leader 2");
+        assertThat(plan("1 2- 3", null, report("1 2 3"), held)).isEqualTo("nothing");
+        assertThat(plan("1 2 3", null, report("1 2 3"), pin(3, 90_000))).isEqualTo("nothing");
+        assertThat(
+                        plan(
+                                "1 2 3",
+                                null,
+                                report("1 2 3"),
+                                held,
+                                pin(Unpinned.ANYWHERE.value(), 1_000)))
+                .isEqualTo("nothing");
     }
 
     @Test
@@ -192,7 +209,7 @@ class SchedulerTest {
     private static ClusterState state(
             String nodes, @Nullable ReplicaPolicy policy, StoreReport... reports) {
         return new ClusterState(
-                roster(nodes), List.of(reports), PlacementConfig.STANDARD, policy, true);
+                roster(nodes), List.of(reports), PlacementConfig.STANDARD, policy, null, true);
     }
 
     private static StoreReport report(String members) {
@@ -244,14 +261,14 @@ class SchedulerTest {
                             liveness,
                             true,
                             new Greeting.Stats(
-                                    0, 0, 0, false, !node.contains("#"), true, false, 0)));
+                                    0, 0, 0, false, !node.contains("#"), true, false, 0, null)));
         }
         return new Roster(nodes);
     }
 
     private static String describe(Operator operator) {
         return switch (operator.step()) {
-            case Operator.TransferLeader(NodeId target) -> "leader " + target.value();
+            case Operator.TransferLeader(NodeId target, _) -> "leader " + target.value();
             case Operator.Evict(NodeId node) -> "evict " + node.value();
             case Operator.ChangeMembers(MemberChange(List<MemberChange.Part> parts)) -> {
                 int first = parts.getFirst().node().value();

@@ -518,7 +518,8 @@ public final class RegionReplica {
             Timestamp newestRead =
                     context.faults()
                             .raised(guard.newestRead(), RegionFaults.Rule.SPLIT_COPIES_NEWEST_READ);
-            context.births().born(newRegions, newestRead, closed.get(), isLeading());
+            NodeId leader = open == null ? null : open.group.status().leader();
+            context.births().born(newRegions, newestRead, closed.get(), leader);
         }
 
         /// Whatever a split left of locks in memory would hide the neighbour's stored ones.

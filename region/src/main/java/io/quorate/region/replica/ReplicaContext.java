@@ -1,6 +1,7 @@
 package io.quorate.region.replica;
 
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupFeed;
 import io.quorate.region.api.RegionDescriptor;
 import io.quorate.region.api.RegionFaults;
@@ -14,6 +15,7 @@ import io.quorate.tso.api.TimestampOracle;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
+import org.jspecify.annotations.Nullable;
 
 /// What a replica needs of its store.
 ///
@@ -55,12 +57,12 @@ public record ReplicaContext(
     public interface Births {
         /// @param newestRead up to where the parent was read here
         /// @param closed the parent's [ClosedTimestamp]
-        /// @param parentLed whether the parent was led from here
+        /// @param parentLeader who is to lead them first; null if the parent has no known leader
         void born(
                 List<RegionDescriptor> regions,
                 Timestamp newestRead,
                 Timestamp closed,
-                boolean parentLed);
+                @Nullable NodeId parentLeader);
 
         /// This store does not belong to the region any more and holds nothing of it.
         void destroyed(RegionId region);

@@ -20,14 +20,14 @@ final class StorageOptions {
     @Option(
             names = "--region-size",
             paramLabel = "SIZE",
-            description = "a larger region splits, such as 256MB (default: 96MB)")
+            description = "a larger region splits, such as 128MB (default: 512MB)")
     private @Nullable String regionSize;
 
     @Option(
             names = "--region-split-qps",
             paramLabel = "N",
             description =
-                    "a region that gets more requests per second splits; 0 for never"
+                    "a region that gets more requests per second splits if its node is short of capacity; 0 for never"
                             + " (default: 3000 for node, 0 for start)")
     private @Nullable Long splitRequests;
 

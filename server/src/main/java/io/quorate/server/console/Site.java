@@ -65,7 +65,10 @@ public final class Site implements Function<Request, Response> {
             return Response.text(200, "live");
         }
         if (path.equals("/health/ready")) {
-            return readiness();
+            return check("ready", NodeMonitor::whyNotReady);
+        }
+        if (path.equals("/health/primary")) {
+            return check("primary", NodeMonitor::whyNotPrimary);
         }
         String refusal = guard.checkHost(request);
         if (refusal == null && path.equals("/metrics")) {
@@ -83,11 +86,11 @@ public final class Site implements Function<Request, Response> {
         return isApi ? api.apply(request) : Assets.get(path);
     }
 
-    private Response readiness() {
+    private Response check(String state, Function<NodeMonitor, @Nullable String> whyNot) {
         NodeMonitor running = node.get();
-        String problem = running == null ? ConsoleApi.STARTING : running.whyNotReady();
+        String problem = running == null ? ConsoleApi.STARTING : whyNot.apply(running);
         return problem == null
-                ? Response.text(200, "ready")
-                : Response.text(503, "not ready: " + problem);
+                ? Response.text(200, state)
+                : Response.text(503, "not " + state + ": " + problem);
     }
 }

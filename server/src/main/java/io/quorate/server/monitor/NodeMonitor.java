@@ -25,6 +25,7 @@ public final class NodeMonitor implements AutoCloseable {
     private final QuorateSql sql;
     private final Supplier<List<NodeHealth>> nodes;
     private final BooleanSupplier servesClients;
+    private final BooleanSupplier leadsOracle;
     private final CommitProbe probe;
     private final LoadHistory history;
     private final LoginThrottle logins;
@@ -34,11 +35,13 @@ public final class NodeMonitor implements AutoCloseable {
             QuorateSql sql,
             TransactionManager transactions,
             Supplier<List<NodeHealth>> nodes,
-            BooleanSupplier servesClients) {
+            BooleanSupplier servesClients,
+            BooleanSupplier leadsOracle) {
         this.env = env;
         this.sql = sql;
         this.nodes = nodes;
         this.servesClients = servesClients;
+        this.leadsOracle = leadsOracle;
         probe = new CommitProbe(env, transactions);
         history = new LoadHistory(env);
         logins = new LoginThrottle(env);
@@ -61,6 +64,13 @@ public final class NodeMonitor implements AutoCloseable {
         return servesClients.getAsBoolean()
                 ? probe.problem()
                 : "the node does not accept SQL clients";
+    }
+
+    /// As [#whyNotReady], and null only on the oracle's leader, which placement keeps where most of the load is led.
+    public @Nullable String whyNotPrimary() {
+        return leadsOracle.getAsBoolean()
+                ? whyNotReady()
+                : "this node does not lead the timestamp oracle";
     }
 
     /// @param seconds how much history is wanted; there are five minutes at most
@@ -102,6 +112,7 @@ public final class NodeMonitor implements AutoCloseable {
         NodeStatus status = health.status();
         NodeRecord node = status.node();
         boolean answers = health.state().isAnswering();
+        NodeHealth.Use use = health.use();
         return new Overview.Node(
                 node.id().value(),
                 node.address(),
@@ -112,9 +123,9 @@ public final class NodeMonitor implements AutoCloseable {
                 answers ? status.leaders() : null,
                 answers ? status.load() : null,
                 load == null ? null : load.connections(),
-                load == null || load.seconds().isEmpty()
-                        ? null
-                        : load.seconds().getFirst().count());
+                load == null || load.seconds().isEmpty() ? null : load.seconds().getFirst().count(),
+                use == null ? null : use.cpuPercent(),
+                use == null ? null : use.diskPercent());
     }
 
     /// Aligns the samples by their age, so the nodes' clocks need not agree.

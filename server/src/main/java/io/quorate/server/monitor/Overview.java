@@ -15,6 +15,7 @@ public record Overview(int node, Health health, List<Node> nodes, List<Point> lo
     /// @param liveness as in SHOW NODES
     /// @param requests region requests per second
     /// @param statements per second
+    /// @param cpuPercent as in SHOW NODES, like `diskPercent`
     public record Node(
             int id,
             String address,
@@ -25,7 +26,9 @@ public record Overview(int node, Health health, List<Node> nodes, List<Point> lo
             @Nullable Integer leaders,
             @Nullable Long requests,
             @Nullable Long connections,
-            @Nullable Long statements) {}
+            @Nullable Long statements,
+            @Nullable Integer cpuPercent,
+            @Nullable Integer diskPercent) {}
 
     /// The statements that finished in one second. Latencies are in seconds, and null if there were none.
     ///

@@ -9,6 +9,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
 import io.quorate.common.env.Tasks.Task;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Latency;
 import io.quorate.pgwire.ClientTls;
 import io.quorate.pgwire.CommitFaults;
 import io.quorate.pgwire.PgServer;
@@ -16,9 +17,11 @@ import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.RaftStoreConfig;
 import io.quorate.raftstore.api.ClusterMap;
+import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.NodeDirectory;
 import io.quorate.raftstore.api.NodeRecord;
 import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.raftstore.api.RaftGroup;
 import io.quorate.raftstore.internal.NodeHealth;
 import io.quorate.region.RegionManagement;
 import io.quorate.region.RegionRouter;
@@ -37,6 +40,7 @@ import io.quorate.txn.api.GarbageCollection;
 import io.quorate.txn.api.GarbageConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -178,6 +182,8 @@ public final class QuorateNode implements AutoCloseable {
                         Runtime.getRuntime().availableProcessors() / heap.nodes(),
                         limits);
         raft.reportServing(this::serving);
+        Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
+        raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.place(directory, placement, sql::replicaPolicy, registry::drained);
         registry.register(self);
         machine.network()
@@ -190,7 +196,12 @@ public final class QuorateNode implements AutoCloseable {
                         tso.meta()::currentNodes, GarbageConfig.STANDARD, sql.graveyard());
         monitor =
                 new NodeMonitor(
-                        env, sql, transactions, registry::health, () -> pgServer.get() != null);
+                        env,
+                        sql,
+                        transactions,
+                        registry::health,
+                        () -> pgServer.get() != null,
+                        this::leadsOracle);
         directory.subscribe(this::checkMembership);
         log.info("node started node={}", env.node());
     }
@@ -323,6 +334,11 @@ public final class QuorateNode implements AutoCloseable {
 
     Task startEndingClients() {
         return env.tasks().start("end-clients", this::endClients);
+    }
+
+    private boolean leadsOracle() {
+        RaftGroup oracle = raft.group(GroupId.ORACLE);
+        return oracle != null && oracle.status().leading();
     }
 
     private NodeHealth.State serving() {

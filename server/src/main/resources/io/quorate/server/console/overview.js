@@ -51,6 +51,8 @@ function render({node, health, nodes}) {
       {title: 'Connections', kind: 'number', cell: each => count(each.connections)},
       {title: 'Replicas', kind: 'number', cell: each => count(each.replicas)},
       {title: 'Leaders', kind: 'number', cell: each => count(each.leaders)},
+      {title: 'CPU %', kind: 'number', cell: each => count(each.cpuPercent)},
+      {title: 'Disk %', kind: 'number', cell: each => count(each.diskPercent)},
     ].filter(Boolean), nodes)),
   ];
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.pgwire.ClientTls.Plaintext;
+import io.quorate.server.net.http.HttpListener;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
@@ -181,12 +184,28 @@ final class MonitoringTest {
         JsonNode overview = cluster.get("/api/overview?seconds=300", superuser).json();
         assertThat(overview.at("/health/level").asText()).isEqualTo("HEALTHY");
         assertThat(overview.get("nodes")).hasSize(3);
+        assertThat(overview.at("/nodes/0/cpuPercent").asInt(-1)).isBetween(0, 100);
         assertThat(cluster.get("/api/regions", superuser).json())
                 .filteredOn(row -> row.get("table").asText().equals("t"))
                 .extracting(row -> row.get("replicas").asText())
                 .containsExactly("1,2,3", "1,2,3");
         assertThat(run(first, "SELECT query FROM pg_stat_statements"))
                 .noneMatch(query -> query.contains("table_regions"));
+    }
+
+    @Test
+    void onlyOneNodeIsPrimary() throws IOException {
+        List<String> answers = new ArrayList<>();
+        for (int index = 0; index < 3; index++) {
+            Site site = ServedCluster.site(cluster.node(index)::monitor, Plaintext.ANY);
+            try (HttpListener http = new HttpListener(ServedCluster.ANY_PORT, null, site)) {
+                ServedCluster.Reply reply =
+                        ServedCluster.send(http.address().getPort(), "GET /health/primary", "");
+                answers.add(reply.status() + " " + reply.body().strip());
+            }
+        }
+        String refusal = "503 not primary: this node does not lead the timestamp oracle";
+        assertThat(answers).containsExactlyInAnyOrder("200 primary", refusal, refusal);
     }
 
     @Test

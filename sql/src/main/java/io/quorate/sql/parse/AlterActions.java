@@ -105,7 +105,8 @@ final class AlterActions {
         tokens.expectWord("leader");
         Compound.Row key = tokens.accept("of") ? key() : null;
         tokens.expect("to");
-        return new AlterAction.TransferLeader(key, tokens.integer(), position);
+        Long node = tokens.accept("default") ? null : Long.valueOf(tokens.integer());
+        return new AlterAction.TransferLeader(key, node, position);
     }
 
     private Compound.Row key() {

@@ -7,6 +7,7 @@ import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.api.NodeStatus;
+import io.quorate.raftstore.internal.Unpinned;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.RegionClient;
 import io.quorate.region.api.RegionClient.SendResult;
@@ -47,6 +48,7 @@ public final class RegionAdmin {
 
     private static final int RANDOM_KEYS_MAX = 1_000;
     private static final int SPLIT_TRIES = 5;
+    private static final int UNPIN_CLUSTER_VERSION = 3;
 
     private final Env env;
     private final RegionClient client;
@@ -103,25 +105,46 @@ public final class RegionAdmin {
         carryOut(moves, session);
     }
 
+    /// @param node null to leave the leaders to placement again
     public void transfer(
-            TableDescriptor table, Compound.@Nullable Row key, int node, DdlSession session) {
-        NodeId target = new NodeId(node);
-        if (!meta.nodes().contains(target)) {
-            throw new QuorateException(
-                            ErrorCode.UNDEFINED_OBJECT, "node " + node + " does not exist")
-                    .withHint("The nodes are " + meta.nodes() + ".");
-        }
+            TableDescriptor table,
+            Compound.@Nullable Row key,
+            @Nullable Long node,
+            DdlSession session) {
+        NodeId target = node == null ? Unpinned.ANYWHERE : member(node);
         List<KeyRange> ranges = Keys.ofTable(table);
         if (key != null) {
             ByteSlice start = keyOf(table, key, session);
             ranges = List.of(new KeyRange(start, start.successor()));
         }
-        carryOut(
-                regionsOf(ranges).stream().map(region -> new Move(region, target)).toList(),
-                session);
+        List<Move> moves =
+                regionsOf(ranges).stream().map(region -> new Move(region, target)).toList();
+        if (node != null) {
+            carryOut(moves, session);
+        } else if (env.clusterVersion() >= UNPIN_CLUSTER_VERSION) {
+            moves.forEach(this::ask);
+        } else {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "TRANSFER LEADER TO DEFAULT needs cluster version "
+                                    + UNPIN_CLUSTER_VERSION)
+                    .withHint("Upgrade all nodes first.");
+        }
     }
 
-    /// Asks the leaders to hand over until they have: a node that was just started may miss the first word.
+    private NodeId member(long node) {
+        return meta.nodes().stream()
+                .filter(member -> member.value() == node)
+                .findFirst()
+                .orElseThrow(() ->
+                        new QuorateException(
+                                        ErrorCode.UNDEFINED_OBJECT,
+                                        "node " + node + " does not exist")
+                                .withHint("The nodes are " + meta.nodes() + "."));
+    }
+
+    /// Asks the leaders to hand over until they have: a node that was just started may miss the first request. The last
+    /// one reaches the target itself, which makes its pin last.
     private void carryOut(List<Move> moves, DdlSession session) {
         long beginNanos = env.clock().nanos();
         long patienceNanos =

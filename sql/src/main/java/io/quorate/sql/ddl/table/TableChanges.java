@@ -131,7 +131,7 @@ public final class TableChanges {
             case AlterAction.SplitAtRandom split -> regions.splitAtRandom(table, split, session);
             case AlterAction.Scatter _ -> regions.scatter(table, session);
             case AlterAction.TransferLeader transfer ->
-                    regions.transfer(table, transfer.key(), (int) transfer.node(), session);
+                    regions.transfer(table, transfer.key(), transfer.node(), session);
             case AlterAction.SetStorage(List<Option> options, _) ->
                     setStorage(
                             options,

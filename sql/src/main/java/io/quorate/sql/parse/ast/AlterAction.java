@@ -118,8 +118,8 @@ public sealed interface AlterAction extends Node {
     /// `TRANSFER LEADER [OF (v, …)] TO node`: Quorate's own.
     ///
     /// @param key the region that holds this primary key; null for all regions of the table
-    /// @param node the number of a node
-    record TransferLeader(Compound.@Nullable Row key, long node, int position)
+    /// @param node the number of a node; null for DEFAULT
+    record TransferLeader(Compound.@Nullable Row key, @Nullable Long node, int position)
             implements AlterAction {}
 
     /// An action of PostgreSQL that is recognised by its words only: triggers, rules, row security,

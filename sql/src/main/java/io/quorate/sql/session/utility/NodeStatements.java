@@ -35,7 +35,9 @@ final class NodeStatements {
                     OutputColumn.computed("cluster_version", SqlType.INT4),
                     OutputColumn.computed("clock_offset_ms", SqlType.INT8),
                     OutputColumn.computed("oracle_offset_ms", SqlType.INT8),
-                    OutputColumn.computed("under_replicated", SqlType.INT4));
+                    OutputColumn.computed("under_replicated", SqlType.INT4),
+                    OutputColumn.computed("cpu_percent", SqlType.INT4),
+                    OutputColumn.computed("disk_percent", SqlType.INT4));
 
     private final ClusterMeta meta;
     private final TransactionState transactions;
@@ -57,6 +59,7 @@ final class NodeStatements {
             NodeRecord node = status.node();
             boolean answers = health.state().isAnswering();
             Integer underReplicated = health.underReplicated();
+            NodeHealth.Use use = health.use();
             ClusterClock.Offsets offsets = clocks.get(node.id());
             rows.add(
                     new @Nullable Object[] {
@@ -72,7 +75,9 @@ final class NodeStatements {
                         version,
                         offsets == null ? null : offsets.clockMillis(),
                         offsets == null ? null : offsets.oracleMillis(),
-                        underReplicated == null ? null : underReplicated.longValue()
+                        underReplicated == null ? null : underReplicated.longValue(),
+                        use == null ? null : (long) use.cpuPercent(),
+                        use == null ? null : (long) use.diskPercent()
                     });
         }
         return new UtilityResult.Rows(rows, "SHOW");

@@ -6,6 +6,7 @@ import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.metrics.Latency;
 import io.quorate.raftstore.FaultSwitches;
 import io.quorate.raftstore.Founding;
 import io.quorate.raftstore.RaftStore;
@@ -42,6 +43,7 @@ import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.TxnFaults;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,8 +142,13 @@ public final class Cluster {
     public static Cluster withoutCollector(
             SimWorld world, SplitConfig split, Consumer<Node> clients) {
         Cluster cluster = new Cluster(world, Switches.NONE, split, clients);
-        cluster.collects = false;
+        cluster.collectNoGarbage();
         return cluster;
+    }
+
+    /// To be called before the world runs.
+    void collectNoGarbage() {
+        collects = false;
     }
 
     /// Starts nodes without planted faults.
@@ -416,6 +423,8 @@ public final class Cluster {
         regions.bootstrap(firstVoters);
         regions.keepWritable(SystemKeys.RANGE);
         regions.start();
+        Latency statements = env.metrics().latency("quorate_sql_statement_seconds");
+        raft.reportStatements(() -> Arrays.stream(statements.counts()).sum());
         raft.place(
                 directory, layout.placement(), () -> policies.apply(id), tso.registry()::drained);
         String zone = "zone" + id.value() % layout.zones();

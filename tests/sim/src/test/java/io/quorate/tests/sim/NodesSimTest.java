@@ -184,9 +184,8 @@ class NodesSimTest extends SqlOnNodes {
         await(
                 "its share",
                 Duration.ofMinutes(5),
-                () ->
-                        status(FOURTH).replicas() >= 0.9 * 225
-                                && status(FOURTH).leaders() >= 0.9 * 75);
+                // The node that leads keeps 64 more than the others.
+                () -> status(FOURTH).replicas() >= 0.9 * (900 - 64) / 4);
         System.out.println(
                 status(FOURTH)
                         + " after "

@@ -2,130 +2,148 @@ package io.quorate.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.common.bytes.ByteSlice;
-import io.quorate.common.env.Env;
-import io.quorate.common.env.NodeId;
-import io.quorate.common.error.QuorateException;
-import io.quorate.raftstore.api.PlacementConfig;
+import io.quorate.common.codec.VersionRange;
 import io.quorate.region.SplitConfig;
-import io.quorate.region.api.EngineBatch;
-import io.quorate.region.api.StorageEngine;
-import io.quorate.sim.SimRandom;
-import io.quorate.sim.SimWorld;
-import io.quorate.tso.api.Timestamp;
-import io.quorate.txn.api.Transaction;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
+import io.quorate.sim.FaultPlan;
+import io.quorate.sim.Faults;
+import io.quorate.tests.sim.LoadedCluster.Limit;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Throughput against the number of nodes, where each node applies a fixed number of writes a second. Prints the
-/// figures of `docs/benchmarks.md`.
-@EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+/// Leaders spread while their node is short of capacity, and only then.
 class ScaleSimTest {
-    private static final long ROW_NANOS = 20_000_000L;
-    private static final int REGIONS = 48;
-    private static final int CLIENTS_PER_NODE = 16;
-    private static final Duration MEASURED = Duration.ofSeconds(10);
-
-    private final SimWorld world = new SimWorld(1);
-    private long committed;
-    private int generation;
+    /// Any region with a few requests a second is busy enough to split.
+    private static final SplitConfig BY_LOAD = new SplitConfig(1 << 30, 3, 1_000_000_000L);
 
     @Test
-    void twelveNodesCommitMoreThanThreeTimesWhatThreeDo() {
-        try (world) {
-            Cluster.Layout layout =
-                    new Cluster.Layout(
-                            PlacementConfig.STANDARD,
-                            1,
-                            SplitConfig.STANDARD,
-                            ScaleSimTest::limited);
-            Cluster cluster = new Cluster(world, Cluster.Switches.NONE, layout, _ -> {});
-            assertThat(world.runUntil(cluster::isOpen, Duration.ofSeconds(30))).isTrue();
-            Cluster.Node first = cluster.node(Cluster.NODES.getFirst());
-            for (int region = 0; region < REGIONS; region++) {
-                ByteSlice border = key(region, "");
-                world.run(
-                        first.env(),
-                        () ->
-                                Statements.patiently(
-                                        first.env(), () -> new BankOpening(first).split(border)));
-            }
-            world.runFor(Duration.ofSeconds(45));
-            long three = measure(cluster);
-
-            Administrator administrator = new Administrator(world, cluster);
-            for (int number = 4; number <= 12; number++) {
-                NodeId spare = new NodeId(number);
-                cluster.addSpare(spare);
-                world.run(world.env(), () -> administrator.join(spare));
-            }
-            world.runFor(Duration.ofSeconds(150));
-            long twelve = measure(cluster);
-            System.out.println("commits a second: " + three + " on 3 nodes, " + twelve + " on 12");
-            assertThat((double) twelve).isGreaterThanOrEqualTo(3.2 * three);
+    void leadersSpreadUnderLoadStayAndComeBack() {
+        try (LoadedCluster loaded = new LoadedCluster(1, Limit.CPU, 10, SplitConfig.STANDARD)) {
+            loaded.split(6);
+            loaded.world.runFor(Duration.ofSeconds(20));
+            assertThat(loaded.leaders()).hasSize(1);
+            loaded.load(4);
+            loaded.await(
+                    "each node leads two of the six",
+                    80,
+                    () ->
+                            loaded.cluster.running().stream()
+                                    .allMatch(node -> LoadedCluster.statusOf(node).leaders() >= 2));
+            long transfers = loaded.transfers();
+            assertThat(loaded.commitsPerSecond(40)).isGreaterThan(24);
+            assertThat(loaded.transfers()).isEqualTo(transfers);
+            loaded.load(0);
+            loaded.awaitOneLeader(35);
         }
     }
 
-    /// Commits a second of clients that each insert one row at a time into a random region.
-    private long measure(Cluster cluster) {
-        int current = generation;
-        for (Cluster.Node node : cluster.running()) {
-            for (int client = 0; client < CLIENTS_PER_NODE; client++) {
-                String name = current + "-" + node.id() + "-" + client;
-                node.env()
-                        .tasks()
-                        .start(name, () -> insertWhile(node, name, () -> generation == current));
+    /// Prints the figures of `docs/benchmarks.md`.
+    @ParameterizedTest
+    @EnumSource
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void twelveNodesCommitMoreThanThreeTimesWhatThreeDo(Limit limit) {
+        int clients = limit == Limit.CPU ? 16 : 4;
+        int rowsPerSecond = limit == Limit.CPU ? 15 : 50;
+        try (LoadedCluster loaded =
+                new LoadedCluster(1, limit, rowsPerSecond, SplitConfig.STANDARD)) {
+            loaded.split(48);
+            loaded.awaitOneLeader(5);
+            loaded.load(clients);
+            loaded.world.runFor(Duration.ofSeconds(limit == Limit.CPU ? 100 : 15));
+            double three = loaded.commitsPerSecond(20);
+            assertThat(three).isGreaterThan(45 * 0.9);
+
+            loaded.load(0);
+            loaded.growTo(12);
+            loaded.world.runFor(Duration.ofSeconds(30));
+            loaded.awaitOneLeader(60);
+            loaded.load(clients);
+            loaded.world.runFor(Duration.ofSeconds(limit == Limit.CPU ? 140 : 40));
+            long transfers = loaded.transfers();
+            double twelve = loaded.commitsPerSecond(limit == Limit.CPU ? 60 : 20);
+            System.out.printf(
+                    "%s: %.0f commits a second on 3 nodes, %.0f on 12%n", limit, three, twelve);
+            assertThat(twelve).as("%s", loaded).isGreaterThanOrEqualTo(3.2 * three);
+            // A store whose applier falls a second behind loses its leaders by election, so
+            // saturated storage is never steady.
+            if (limit == Limit.CPU) {
+                assertThat(loaded.transfers())
+                        .as("transfers under a steady load")
+                        .isEqualTo(transfers);
             }
+
+            loaded.load(0);
+            loaded.awaitOneLeader(180);
         }
-        world.runFor(Duration.ofSeconds(3));
-        long before = committed;
-        world.runFor(MEASURED);
-        generation++;
-        return (committed - before) / MEASURED.toSeconds();
     }
 
-    private void insertWhile(Cluster.Node node, String name, BooleanSupplier goesOn) {
-        SimRandom random = world.random(name);
-        for (int row = 0; goesOn.getAsBoolean(); row++) {
-            ByteSlice key = key(random.nextInt(REGIONS), name + "-" + row);
-            Transaction transaction = node.transactions().begin(Statements.AUTOCOMMIT);
-            try {
-                Statements.run(transaction, () -> transaction.put(key, BankKeys.number(1)));
-                transaction.commit(Timestamp.MAX);
-                committed++;
-            } catch (QuorateException error) {
-                transaction.rollback();
-                Statements.checkAborted(error);
+    @Test
+    void aBusyRegionSplitsOnlyIfAnotherHostTakesHalf() {
+        try (LoadedCluster loaded = new LoadedCluster(1, Limit.CPU, 10, BY_LOAD)) {
+            Cluster.NODES.forEach(node ->
+                    loaded.world
+                            .machine(node)
+                            .shareProcessorOf(loaded.world.machine(Cluster.NODES.getFirst())));
+            loaded.load(1);
+            loaded.world.runFor(Duration.ofSeconds(45));
+            assertThat(loaded.cluster.automaticSplits()).isZero();
+            assertThat(loaded.leaders()).hasSize(1);
+        }
+        try (LoadedCluster loaded = new LoadedCluster(1, Limit.CPU, 10, BY_LOAD)) {
+            loaded.load(1);
+            loaded.await("a half moves", 60, () -> loaded.leaders().size() > 1);
+            assertThat(loaded.cluster.automaticSplits()).isPositive();
+        }
+    }
+
+    /// Version 2 is that of release f66b74d9, which tells no usage.
+    @Test
+    void leadersComeTogetherOnceAllNodesAreUpgraded() {
+        try (LoadedCluster loaded =
+                new LoadedCluster(1, Limit.CPU, 10, SplitConfig.STANDARD, new VersionRange(2, 2))) {
+            loaded.split(6);
+            loaded.cluster.restartAs(loaded.leaders().getFirst(), VersionRange.SUPPORTED);
+            loaded.world.runFor(Duration.ofSeconds(10));
+            assertThat(loaded.transfers()).isZero();
+            assertThat(loaded.leaders()).hasSize(2);
+            for (Cluster.Node node : loaded.cluster.running()) {
+                loaded.cluster.restartAs(node.id(), VersionRange.SUPPORTED);
+                loaded.world.runFor(Duration.ofSeconds(3));
             }
+            loaded.awaitOneLeader(10);
         }
     }
 
-    private static ByteSlice key(int region, String row) {
-        return ByteSlice.utf8("row/%02d/%s".formatted(region, row));
+    @Test
+    @EnabledIfSystemProperty(named = "quorate.full", matches = "true")
+    void faultsDuringMovesLoseNothingAndLeadersEndTogether() {
+        new SeedRunner("ScaleSimTest#faultsDuringMovesLoseNothingAndLeadersEndTogether", 10)
+                .run(ScaleSimTest::moveThroughFaults);
     }
 
-    /// The engine takes a fixed time for each row, on the one thread that applies entries.
-    private static StorageEngine limited(Env env, StorageEngine engine) {
-        InvocationHandler handler =
-                (_, method, arguments) -> {
-                    if (arguments != null && arguments[0] instanceof EngineBatch batch) {
-                        long rows =
-                                batch.writes().stream()
-                                        .filter(write ->
-                                                write.family() == StorageEngine.Family.WRITE)
-                                        .count();
-                        env.tasks().sleepNanos(rows * ROW_NANOS);
-                    }
-                    return method.invoke(engine, arguments);
-                };
-        return (StorageEngine)
-                Proxy.newProxyInstance(
-                        StorageEngine.class.getClassLoader(),
-                        new Class<?>[] {StorageEngine.class},
-                        handler);
+    /// The faults begin as the first leaders spread and the first regions split, and end after the load has gone.
+    private static void moveThroughFaults(long seed) {
+        try (LoadedCluster loaded = new LoadedCluster(seed, Limit.CPU, 10, BY_LOAD)) {
+            loaded.split(3);
+            loaded.growTo(seed % 2 == 0 ? 5 : 3);
+            loaded.load(2);
+            loaded.await("leaders spread", 60, () -> loaded.leaders().size() > 1);
+            FaultPlan plan = FaultPlan.drawn(loaded.world.random("faults"), Duration.ofSeconds(40));
+            Faults faults =
+                    new Faults(
+                            loaded.world,
+                            loaded.cluster.running().stream().map(Cluster.Node::id).toList(),
+                            plan);
+            faults.start();
+            loaded.world.runFor(Duration.ofSeconds(20));
+            loaded.load(0);
+            loaded.await("the faults end", 90, () -> faults.over() && loaded.cluster.isOpen());
+            loaded.world.runFor(Duration.ofSeconds(5));
+            loaded.awaitOneLeader(120);
+            HaltJudge.judge(loaded.world, plan);
+            loaded.assertNoCommitIsLost();
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.common.env.NodeId;
 import io.quorate.sim.FaultPlan;
 import io.quorate.sim.Faults;
+import io.quorate.sim.SimRandom;
 import io.quorate.sim.SimWorld;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,7 @@ final class Workers {
 
     /// @param afterFaults run while the workers go on
     int workThroughFaults(List<NodeId> machines, Runnable afterFaults) {
+        occupyProcessors(machines);
         Faults faults = new Faults(world, machines, plan);
         faults.start();
         assertThat(world.runUntil(faults::over, FAULTS_END_WITHIN)).as("the faults end").isTrue();
@@ -56,6 +58,16 @@ final class Workers {
         recover();
         stop();
         return faults.begun();
+    }
+
+    /// In every other run most nodes are busy, so that leaders stay scattered after failovers, and placement spreads and
+    /// splits for capacity.
+    private void occupyProcessors(List<NodeId> machines) {
+        SimRandom random = world.random("processors");
+        if (random.chance(0.5)) {
+            machines.forEach(node ->
+                    world.machine(node).processor().occupy(random.chance(0.7) ? 0.95 : 0.1));
+        }
     }
 
     private void recover() {

@@ -1,0 +1,47 @@
+package io.quorate.sim;
+
+import io.quorate.common.env.Env;
+import io.quorate.common.env.usage.ResourceUse;
+
+/// The processor of one or more machines. Code takes no time in a simulation, so a test charges what it wants to count.
+public final class SimProcessor {
+    private final SimWorld world;
+    private final long id;
+
+    /// When the work that was charged so far will be done.
+    private long freeAtNanos;
+
+    private long chargedNanos;
+    private double background;
+    private long backgroundNanos;
+    private long backgroundSinceNanos;
+
+    SimProcessor(SimWorld world, long id) {
+        this.world = world;
+        this.id = id;
+    }
+
+    /// Has the calling thread wait for its turn, and then compute for so long.
+    public void compute(Env env, long nanos) {
+        freeAtNanos = Math.max(freeAtNanos, world.nowNanos()) + nanos;
+        chargedNanos += nanos;
+        env.tasks().sleepNanos(freeAtNanos - world.nowNanos());
+    }
+
+    /// From now on this share of the processor, from 0 to 1, reads as used. It delays nobody.
+    public void occupy(double share) {
+        backgroundNanos = backgroundSoFar();
+        backgroundSinceNanos = world.nowNanos();
+        background = share;
+    }
+
+    ResourceUse use() {
+        long doneNanos = chargedNanos - Math.max(0, freeAtNanos - world.nowNanos());
+        return new ResourceUse(id, 1, doneNanos + backgroundSoFar(), 0, 0);
+    }
+
+    private long backgroundSoFar() {
+        return backgroundNanos
+                + (long) (background * (double) (world.nowNanos() - backgroundSinceNanos));
+    }
+}
