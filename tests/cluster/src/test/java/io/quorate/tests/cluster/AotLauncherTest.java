@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How the launcher finds and trains AOT caches. The scripts are the real ones. The JVM is a script that counts its
-/// training runs and prints its arguments, and `sleep` is shortened.
+/// training runs and prints its arguments. `sleep` is shortened, and `nice` keeps the priority.
 final class AotLauncherTest {
     private static final String JAVA =
             """
@@ -60,6 +60,7 @@ final class AotLauncherTest {
         write(jdk.resolve("trainers"), "");
         script("java", JAVA);
         script("sleep", "PATH=${PATH#*:} exec sleep 0.01");
+        script("nice", "shift 2; exec \"$@\"");
         script("df", "printf 'head\\n/dev/a 9 9 9000000 1%% /\\n'");
         for (String name : List.of("user", "tmp")) {
             chmod(Files.createDirectory(root.resolve(name)), "rwx------");
