@@ -6,6 +6,7 @@ import io.quorate.common.check.InvariantBroken;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Tasks;
+import io.quorate.common.error.QuorateException;
 import io.quorate.raftstore.RaftStore;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.api.MemberChange;
@@ -34,6 +35,7 @@ import io.quorate.region.cache.RowCache;
 import io.quorate.region.closed.QuietRegions;
 import io.quorate.region.closed.TimestampCloser;
 import io.quorate.region.codec.ReadIndexRequest;
+import io.quorate.region.internal.FreshCommit;
 import io.quorate.region.merge.Neighbour;
 import io.quorate.region.merge.ReshapeRequest;
 import io.quorate.region.replica.Deadline;
@@ -330,8 +332,16 @@ public final class RegionStore implements RegionService, LocalRegions, AutoClose
                 return new RegionError.ServerBusy("writes are slowed down for compaction");
             }
         }
+        RegionRequest complete = request;
+        if (FreshCommit.isWanted(request)) {
+            try {
+                complete = FreshCommit.with((RegionRequest.Prewrite) request, oracle.next());
+            } catch (QuorateException unreachable) {
+                return new RegionError.ServerBusy(unreachable.message());
+            }
+        }
         try {
-            return replica.handle(request, Math.min(timeoutNanos, options.requestTimeoutNanos()));
+            return replica.handle(complete, Math.min(timeoutNanos, options.requestTimeoutNanos()));
         } catch (InvariantBroken broken) {
             // The thread may be that of a statement, which survives other failed checks.
             throw broken.fatal();

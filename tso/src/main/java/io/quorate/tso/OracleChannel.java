@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds the oracle's leader and asks it, until it answers. Where this node leads there is no network
 /// between.
 final class OracleChannel {
+    /// An idle node asks once a second.
+    private static final long LATELY_NANOS = 1_200_000_000L;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /// Longer than a leader takes before it gives up by itself.
@@ -35,6 +38,7 @@ final class OracleChannel {
     private final Service<TsoRequest, TsoReply> service = TsoService.service();
 
     private volatile @Nullable NodeId lastToAnswer;
+    private volatile long answeredNanos;
 
     /// @param nodes who may lead
     OracleChannel(
@@ -64,6 +68,7 @@ final class OracleChannel {
                     if (!target.equals(lastToAnswer)) {
                         lastToAnswer = target;
                     }
+                    answeredNanos = env.clock().bootNanos();
                     return answer;
                 }
             }
@@ -95,6 +100,10 @@ final class OracleChannel {
             case CallResult.NotSent<TsoReply>(String why) -> new TsoReply.TryAgain(why);
             case CallResult.NoAnswer<TsoReply>(String why) -> new TsoReply.TryAgain(why);
         };
+    }
+
+    boolean answeredLately() {
+        return lastToAnswer != null && env.clock().bootNanos() - answeredNanos < LATELY_NANOS;
     }
 
     /// Whether this node leads the oracle, as far as it knows.

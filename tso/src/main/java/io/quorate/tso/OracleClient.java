@@ -7,6 +7,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.tso.batch.SharedRounds;
+import io.quorate.tso.internal.OracleContact;
 import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The oracle as the threads of one node see it: one request is in flight, and it fetches timestamps
 /// for everybody who came before it left. Where the oracle is on this node, each draws his own: waiting
 /// for each other would cost more.
-final class OracleClient implements TimestampOracle {
+final class OracleClient implements TimestampOracle, OracleContact {
     private static final int CALLERS_MAX = 10_000;
     private static final int STEP = 2;
 
@@ -46,6 +47,11 @@ final class OracleClient implements TimestampOracle {
     @Override
     public Timestamp lastSeen() {
         return new Timestamp(last.get());
+    }
+
+    @Override
+    public boolean answeredLately() {
+        return channel.answeredLately();
     }
 
     private Drawn draw(int count) {

@@ -15,6 +15,14 @@ record OutcomeToken(Timestamp start, ByteSlice primary) {
         return HexFormat.of().toHexDigits(start.value()) + primary;
     }
 
+    QuorateException unknown(String why) {
+        return new QuorateException(
+                        ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
+                        "whether the transaction committed is not known: " + why)
+                .withDetail(text())
+                .withHint("Ask later with SELECT quorate_txn_status('" + text() + "').");
+    }
+
     /// Refuses a start that the oracle cannot have given out by `now`: asking for an outcome may leave a rollback
     /// record at that timestamp, where a later commit would meet it.
     static OutcomeToken parse(String text, Timestamp now) {

@@ -16,6 +16,7 @@ import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ final class PercolatorTransaction implements InternalTransaction {
     private static final TransactionOptions STALE =
             new TransactionOptions(Isolation.REPEATABLE_READ, LockMode.OPTIMISTIC, true, false, 0);
 
+    private final TransactionParts parts;
     private final Isolation isolation;
     private final TransactionLifetime lifetime;
     private final MutationBuffer buffer;
@@ -47,9 +49,16 @@ final class PercolatorTransaction implements InternalTransaction {
     /// Where the running statement's writes begin in the buffer.
     private int statementMark;
 
+    /// What [#start] returns if the true start is a spare timestamp, which may precede earlier transactions of the session.
+    private @Nullable Timestamp shownStart;
+
     private record Savepoint(int writes, TransactionLocks.Mark locks) {}
 
     PercolatorTransaction(Services services, TransactionOptions options) {
+        this(services, options, true);
+    }
+
+    private PercolatorTransaction(Services services, TransactionOptions options, boolean maySpill) {
         ReadSet readSet =
                 options.isolation() == Isolation.SERIALIZABLE && !options.readOnly()
                         ? new ReadSet(services.memory())
@@ -58,7 +67,8 @@ final class PercolatorTransaction implements InternalTransaction {
         lifetime = new TransactionLifetime(services, options.readOnly());
         buffer =
                 new MutationBuffer(
-                        services.memory(), () -> new SpillFile(services.env().disk(), start()));
+                        services.memory(),
+                        maySpill ? () -> new SpillFile(services.env().disk(), start()) : null);
         locks = new TransactionLocks(services, options, buffer, lifetime::age);
         snapshots = new Snapshots(services, isolation, lifetime, readSet);
         reads = new TransactionReads(services, lifetime, snapshots, buffer, readSet);
@@ -69,6 +79,31 @@ final class PercolatorTransaction implements InternalTransaction {
         end =
                 new TransactionEnd(
                         services, options, lifetime, snapshots, buffer, locks, reads, writes);
+        parts = new TransactionParts(options, lifetime, snapshots, buffer, locks, readSet);
+    }
+
+    /// For a [LeafTransaction]. It shares its start with its root, and so could not name a file.
+    static PercolatorTransaction leaf(Services services, TransactionOptions options) {
+        return new PercolatorTransaction(services, options, false);
+    }
+
+    /// One whose start and primary key another node chose.
+    ///
+    /// @param now its first snapshot
+    static PercolatorTransaction whole(
+            Services services, TransactionOptions options, Receipt receipt, Timestamp now) {
+        PercolatorTransaction transaction = new PercolatorTransaction(services, options);
+        transaction.lifetime.startAt(receipt.start());
+        transaction.lifetime.importSnapshot(now);
+        transaction.snapshots.choose(now);
+        transaction.end.choosePrimary(receipt.key());
+        transaction.locks.fixTimeout(LeafTransaction.WAIT_MILLIS_MAX);
+        transaction.shownStart = now;
+        return transaction;
+    }
+
+    TransactionParts parts() {
+        return parts;
     }
 
     /// One that reads at a given timestamp; it draws none, and does not hold garbage collection back.
@@ -102,9 +137,14 @@ final class PercolatorTransaction implements InternalTransaction {
     public void beginStatement() {
         lifetime.checkRunning();
         locking.discardDeferred();
-        statementMark = buffer.mark();
+        markStatement();
         reads.dropPrefetched();
         snapshots.renew();
+    }
+
+    /// The writes so far belong to earlier statements.
+    void markStatement() {
+        statementMark = buffer.mark();
     }
 
     @Override
@@ -173,7 +213,7 @@ final class PercolatorTransaction implements InternalTransaction {
 
     @Override
     public Timestamp start() {
-        return lifetime.start();
+        return shownStart != null ? shownStart : lifetime.start();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.txn;
 
 import io.quorate.common.env.Env;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.api.DetectorHost;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.call.RegionCalls;
@@ -22,4 +23,5 @@ record Services(
         Committer committer,
         RunningTransactions running,
         WriteMemory memory,
-        TxnFaults faults) {}
+        TxnFaults faults,
+        DetectorHost oracleLeader) {}

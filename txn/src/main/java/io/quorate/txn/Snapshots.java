@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.lock.Conflicts;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotReader;
 import java.util.List;
@@ -32,6 +33,9 @@ final class Snapshots {
     private volatile boolean followerReads;
 
     private boolean isAheadOfOracle;
+
+    /// Whether sibling leaves read the same snapshot, so that it must stay.
+    private boolean isShared;
 
     Snapshots(
             Services services,
@@ -81,9 +85,18 @@ final class Snapshots {
         return chosen;
     }
 
+    /// Reads at the snapshot of the root transaction. What would replace it fails with SERIALIZATION_FAILURE.
+    void share(Timestamp timestamp) {
+        choose(timestamp);
+        isShared = true;
+    }
+
     /// At READ COMMITTED, makes later reads see all that has committed by now. At every level it starts the transaction,
     /// unless that [is put off][#isStartDeferred].
     void renew() {
+        if (isShared) {
+            throw Conflicts.newerRow(false);
+        }
         if (!lifetime.hasStarted() && !isStartDeferred()) {
             Timestamp start = lifetime.start();
             if (isPerStatement) {

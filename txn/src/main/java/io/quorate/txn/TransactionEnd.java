@@ -2,10 +2,13 @@ package io.quorate.txn;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.KeyRange;
+import io.quorate.region.internal.FreshCommit;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
 import io.quorate.txn.commit.AbortReason;
@@ -15,6 +18,7 @@ import io.quorate.txn.commit.CommitPlan;
 import io.quorate.txn.lock.Conflicts;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Commits or rolls back a transaction: makes its [CommitPlan], turns the outcome into a timestamp or an error, and
 /// releases what the transaction held.
@@ -27,6 +31,9 @@ final class TransactionEnd {
     private final TransactionLocks locks;
     private final TransactionReads reads;
     private final TransactionWrites writes;
+
+    /// Null where any key will do.
+    private @Nullable ByteSlice chosenPrimary;
 
     TransactionEnd(
             Services services,
@@ -45,6 +52,11 @@ final class TransactionEnd {
         this.locks = locks;
         this.reads = reads;
         this.writes = writes;
+    }
+
+    /// The transaction writes this key if it writes any, and locks it first if it locks any.
+    void choosePrimary(ByteSlice key) {
+        chosenPrimary = key;
     }
 
     Timestamp commit(Supplier<Timestamp> maxCommit) {
@@ -75,7 +87,8 @@ final class TransactionEnd {
             return switch (outcome) {
                 case CommitOutcome.Committed(Timestamp commit) -> commit;
                 case CommitOutcome.Aborted(AbortReason reason) -> throw errorOf(reason);
-                case CommitOutcome.Unknown(String why) -> throw unknown(plan, why);
+                case CommitOutcome.Unknown(String why) ->
+                        throw new OutcomeToken(plan.start(), plan.primary()).unknown(why);
             };
         } finally {
             buffer.release();
@@ -99,13 +112,18 @@ final class TransactionEnd {
     private CommitPlan plan(CommitLimit limit) {
         WriteSet written = WriteSet.of(buffer, locks);
         ByteSlice held = locks.primary();
-        ByteSlice primary = held == null ? written.keys().getFirst() : held;
+        ByteSlice primary =
+                held != null
+                        ? held
+                        : chosenPrimary != null ? chosenPrimary : written.keys().getFirst();
         if (services.faults().lostSecondary()) {
             written = written.only(primary);
         }
         List<KeyRange> unprotected =
                 reads.toValidate(key -> buffer.has(key) || locks.protectsValue(key));
         TransactionAge running = lifetime.age();
+        boolean needsFresh = unprotected.isEmpty() && needsFreshTimestamp();
+        boolean regionDraws = needsFresh && mayRegionDraw();
         return new CommitPlan(
                 running.start(),
                 primary,
@@ -113,23 +131,28 @@ final class TransactionEnd {
                 written.keys(),
                 unprotected,
                 lifetime.transactionSnapshot(),
-                commitAfter(!unprotected.isEmpty()),
+                needsFresh && !regionDraws ? services.oracle().next() : latestForUpdate(),
+                regionDraws,
                 held != null,
                 limit,
                 locks.timeoutMillis(),
                 running::millis);
     }
 
-    /// What the commit has to lie after. A region that computes it goes just past what it is told. That needs a fresh
-    /// timestamp if the transaction spans statements: a snapshot taken between them, which has read other regions only,
-    /// must not see the commit. It also does after a lock on a computed version: the oracle would not know of a commit
-    /// that goes just past another computed one.
-    ///
-    /// @param validates whether the commit timestamp comes from the oracle in any case
-    private Timestamp commitAfter(boolean validates) {
-        return !validates && (snapshots.isAheadOfOracle() || !options.autocommit())
-                ? services.oracle().next()
-                : latestForUpdate();
+    /// A region that computes a commit timestamp goes just past what it is told. That needs a fresh timestamp if the
+    /// transaction spans statements: a snapshot taken between them, which has read other regions only, must not see the
+    /// commit. It also does after a lock on a computed version: the oracle would not know of a commit that goes just past
+    /// another computed one.
+    private boolean needsFreshTimestamp() {
+        return snapshots.isAheadOfOracle() || !options.autocommit();
+    }
+
+    /// The primary's region is usually led where the oracle is, and then draws without a round trip.
+    private boolean mayRegionDraw() {
+        return services.env().clusterVersion() >= FreshCommit.CLUSTER_VERSION
+                && !services.env().node().equals(services.oracleLeader().node())
+                && OracleContact.isInTouch(services.oracle())
+                && services.env().allows(Shortcut.REGION_DRAWS);
     }
 
     private Timestamp latestForUpdate() {
@@ -156,14 +179,5 @@ final class TransactionEnd {
             case AbortReason.Unreachable(String why) ->
                     Conflicts.rolledBack("a region did not answer (" + why + ")", false);
         };
-    }
-
-    private static QuorateException unknown(CommitPlan plan, String why) {
-        String token = new OutcomeToken(plan.start(), plan.primary()).text();
-        return new QuorateException(
-                        ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN,
-                        "whether the transaction committed is not known: " + why)
-                .withDetail(token)
-                .withHint("Ask later with SELECT quorate_txn_status('" + token + "').");
     }
 }

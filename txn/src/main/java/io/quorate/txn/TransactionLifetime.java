@@ -1,6 +1,5 @@
 package io.quorate.txn;
 
-import io.quorate.common.env.Clock;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.tso.api.Timestamp;
@@ -18,7 +17,7 @@ final class TransactionLifetime {
 
     private volatile boolean ended;
 
-    /// A snapshot from before the start, which has a hold of its own.
+    /// A snapshot other than the start, which has a hold of its own.
     private @Nullable Timestamp imported;
 
     TransactionLifetime(Services services, boolean readOnly) {
@@ -41,8 +40,13 @@ final class TransactionLifetime {
     }
 
     TransactionAge startAt(Timestamp start) {
-        Clock clock = services.env().clock();
-        TransactionAge begun = new TransactionAge(services.oracle(), clock, start, clock.nanos());
+        return startAt(start, services.env().clock().nanos());
+    }
+
+    /// @param nanos when it was drawn, by this node's clock
+    TransactionAge startAt(Timestamp start, long nanos) {
+        TransactionAge begun =
+                new TransactionAge(services.oracle(), services.env().clock(), start, nanos);
         age = begun;
         services.running().began(start);
         return begun;

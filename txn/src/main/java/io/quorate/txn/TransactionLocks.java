@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The row locks of one transaction: those it *holds* at the regions in pessimistic mode, and those it has *noted* for
@@ -49,6 +50,8 @@ final class TransactionLocks {
     private final StatementRuns runs = new StatementRuns();
 
     private long timeoutMillis;
+
+    private boolean isTimeoutFixed;
     private @Nullable Timestamp parentStart;
 
     /// The locks up to here stay until the transaction ends.
@@ -79,7 +82,43 @@ final class TransactionLocks {
     }
 
     void setTimeout(long millis) {
+        if (!isTimeoutFixed) {
+            timeoutMillis = millis;
+        }
+    }
+
+    /// For a forwarded statement, whose gateway does the longer waiting.
+    void fixTimeout(long millis) {
         timeoutMillis = millis;
+        isTimeoutFixed = true;
+    }
+
+    LockTable table() {
+        return table;
+    }
+
+    /// Makes these the locks of a leaf: its root keeps them alive and releases them, also those that are taken later.
+    ///
+    /// @param held the primary's first
+    void borrow(List<LockLog.Entry> held) {
+        table.borrow();
+        for (LockLog.Entry entry : held) {
+            table.add(List.of(entry.key()), held.getFirst().key(), entry.lock());
+        }
+    }
+
+    /// Takes over the locks of a leaf.
+    ///
+    /// @param taken if the transaction has no primary yet, that one's first
+    void adopt(List<LockLog.Entry> taken, ByteSlice primary) {
+        taken.forEach(entry -> buffer.countLock(entry.key()));
+        taken.forEach(entry -> table.add(List.of(entry.key()), primary, entry.lock()));
+        TransactionAge running = age.get();
+        services.keepAlive().watch(running.start(), primary, running::millis);
+    }
+
+    List<LockLog.Entry> notedBefore(Mark mark) {
+        return IntStream.range(0, mark.noted()).mapToObj(noted::entryAt).toList();
     }
 
     /// Deadlock detection counts later waits as that transaction's; null for this one's own.
@@ -226,16 +265,19 @@ final class TransactionLocks {
             table.rollbackTo(Math.max(target, table.mark() - RELEASED_MAX)).forEach(released);
             isAnswered = isAnswered && services.locker().giveBackUnheld(table, start);
         } while (table.mark() > target);
-        if (table.isEmpty()) {
+        if (table.isEmpty() && !table.isBorrowed()) {
             services.keepAlive().forget(start);
         }
     }
 
     /// At the end of a transaction that prewrote nothing: all locks, whatever they were raised to.
     void giveBackAll(Timestamp start) {
-        services.committer().giveBackLocks(start, Timestamp.MAX, table.held());
+        if (table.isBorrowed()) {
+            return;
+        }
+        services.committer().giveBackLocks(start, table.held());
         if (!table.perhaps().isEmpty()) {
-            services.committer().giveBackLocks(start, Timestamp.MAX, table.perhaps());
+            services.committer().giveBackLocks(start, table.perhaps());
         }
     }
 

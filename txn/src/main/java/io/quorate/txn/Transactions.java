@@ -13,7 +13,6 @@ import io.quorate.txn.api.GarbageConfig;
 import io.quorate.txn.api.Graveyard;
 import io.quorate.txn.api.PageLoader;
 import io.quorate.txn.api.Transaction;
-import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.TxnFaults;
 import io.quorate.txn.api.WaitGraph;
@@ -22,6 +21,8 @@ import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.collect.GarbageCollector;
 import io.quorate.txn.collect.RunningTransactions;
 import io.quorate.txn.commit.Committer;
+import io.quorate.txn.internal.InternalTransactionManager;
+import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.load.RegionLoader;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
@@ -34,11 +35,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions of one node. Construct one per node: it also serves the node's deadlock detector.
-public final class Transactions implements TransactionManager {
+public final class Transactions implements InternalTransactionManager {
     private final Services services;
-    private final DetectorHost oracleLeader;
     private final DetectorNode detector;
     private final PageLoader loader;
+    private final Leaves leaves;
 
     public Transactions(
             Env env,
@@ -62,7 +63,7 @@ public final class Transactions implements TransactionManager {
         detector = new DetectorNode(env, detectorHost);
         KeepAlive keepAlive = new KeepAlive(calls);
         loader = new RegionLoader(env, regions, oracle);
-        this.oracleLeader = detectorHost;
+
         this.services =
                 new Services(
                         env,
@@ -74,7 +75,14 @@ public final class Transactions implements TransactionManager {
                         new Committer(calls, resolver, detector, oracle, keepAlive),
                         new RunningTransactions(env),
                         memory,
-                        faults);
+                        faults,
+                        detectorHost);
+        leaves = new Leaves(services);
+    }
+
+    @Override
+    public LeafTransactions leaves() {
+        return leaves;
     }
 
     /// Begins to let old versions go in the whole cluster, where the oracle's group is led. To be done on
@@ -95,9 +103,10 @@ public final class Transactions implements TransactionManager {
                         services.calls(),
                         services.resolver(),
                         services.oracle(),
-                        oracleLeader,
+                        services.oracleLeader(),
                         services.running());
         GarbageCollector collector = new GarbageCollector(around, nodes, config, graveyard);
+        leaves.slots().stayWithin(config.keptMillis());
         collector.start();
         return collector;
     }

@@ -13,5 +13,13 @@ public enum Shortcut {
     OPTIMISTIC_FIRST,
     ONE_PHASE_COMMIT,
     /// A region's leader reads under its lease.
-    LEASE_READ
+    LEASE_READ,
+    /// A region's leader draws the timestamp that a commit has to follow.
+    REGION_DRAWS,
+    /// A statement runs on the node that leads its tables.
+    FORWARD,
+    /// A forwarded statement that is a whole transaction commits there.
+    FORWARD_COMMIT,
+    /// The statements of a pipeline run before their messages are taken.
+    RUN_AHEAD
 }

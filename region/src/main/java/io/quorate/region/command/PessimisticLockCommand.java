@@ -121,7 +121,7 @@ public final class PessimisticLockCommand implements WriteCommand {
         if (own != null && (own.mode().covers(request.mode()) || !own.isPessimistic())) {
             return request.mustNotExist() && reader.newestValue(key) != null
                     ? new KeyError.AlreadyExists(key)
-                    : null;
+                    : conflictBelow(reader, key, own, forUpdate);
         }
         Version record = reader.recordOf(key, request.start());
         if (record != null) {
@@ -131,7 +131,7 @@ public final class PessimisticLockCommand implements WriteCommand {
         }
         HeldLock weaker = request.upgraded();
         if (weaker != null
-                && own == null
+                && (own == null || own.forUpdate().isAfter(weaker.since()))
                 && reader.conflictAfter(key, weaker.since(), weaker.mode()) != null) {
             return new KeyError.PessimisticLockNotFound(key);
         }
@@ -146,6 +146,23 @@ public final class PessimisticLockCommand implements WriteCommand {
         }
         return PrewriteCommand.conflict(
                 reader, key, request.mustNotExist(), forUpdate, request.mode());
+    }
+
+    /// The transaction may not know of its lock, if a leaf took it at a later timestamp. It proves nothing about the time before.
+    private @Nullable KeyError conflictBelow(
+            MvccReader reader, ByteSlice key, LockRecord own, Timestamp forUpdate) {
+        if (!own.isPessimistic()) {
+            return null;
+        }
+        HeldLock weaker = request.upgraded();
+        if (weaker != null
+                && own.forUpdate().isAfter(weaker.since())
+                && reader.conflictAfter(key, weaker.since(), weaker.mode()) != null) {
+            return new KeyError.PessimisticLockNotFound(key);
+        }
+        return own.forUpdate().isAfter(forUpdate)
+                ? PrewriteCommand.conflict(reader, key, false, forUpdate, request.mode())
+                : null;
     }
 
     /// Whether our own lock is to be written again. One that was prewritten since is stronger

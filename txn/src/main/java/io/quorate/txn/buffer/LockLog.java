@@ -21,15 +21,28 @@ public final class LockLog {
     private final WriteLog log = new WriteLog(null);
     private final KeyOrder order = new KeyOrder(log);
 
+    public record Entry(ByteSlice key, HeldLock lock) {}
+
     public boolean isEmpty() {
         return order.size() == 0;
     }
 
     public @Nullable HeldLock get(ByteSlice key) {
         int entry = order.get(key);
-        if (entry == WriteLog.NONE) {
-            return null;
-        }
+        return entry == WriteLog.NONE ? null : lockAt(entry);
+    }
+
+    /// The entry at a position before the [mark][#mark].
+    public Entry entryAt(int position) {
+        return new Entry(log.key(position), lockAt(position));
+    }
+
+    /// Of the last entry of a key that has one.
+    public int positionOf(ByteSlice key) {
+        return order.get(key);
+    }
+
+    private HeldLock lockAt(int entry) {
         ByteSlice code = Check.present(log.value(entry), "a lock has a mode");
         return new HeldLock(MODES.get(code.get(0)), log.floor(entry));
     }

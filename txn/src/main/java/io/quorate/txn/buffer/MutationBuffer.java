@@ -12,6 +12,7 @@ import io.quorate.txn.api.WriteMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,9 @@ public final class MutationBuffer {
 
     /// Writes from this number on are not shown.
     private int hiddenFrom = Integer.MAX_VALUE;
+
+    /// Told of every key and range whose writes matter to a caller.
+    private @Nullable Consumer<KeyRange> lookups;
 
     /// One that keeps everything in memory.
     public MutationBuffer(WriteMemory memory) {
@@ -113,6 +117,7 @@ public final class MutationBuffer {
         reserve(residentBytes + sizeOf(key, resident) + (long) MEMORY_BYTES * (log.size() + 1));
         bytes += newBytes;
         residentBytes += sizeOf(key, resident);
+        report(key);
         int replaced = order.put(key, log.size());
         log.add(key, resident, duplicate, floor, replaced);
         if (spills) {
@@ -171,22 +176,38 @@ public final class MutationBuffer {
         return newest;
     }
 
+    /// For a buffer that has only a part of its transaction's writes.
+    public void reportLookupsTo(Consumer<KeyRange> observer) {
+        lookups = observer;
+    }
+
+    private void report(ByteSlice key) {
+        if (lookups != null) {
+            lookups.accept(new KeyRange(key, key.successor()));
+        }
+    }
+
+    private int find(ByteSlice key) {
+        report(key);
+        return order.get(key);
+    }
+
     public @Nullable Write get(ByteSlice key) {
-        int write = shown(order.get(key), hiddenFrom);
+        int write = shown(find(key), hiddenFrom);
         return write == WriteLog.NONE ? null : log.get(write);
     }
 
     /// Whether [#get] finds a write, without reading its value.
     public boolean shows(ByteSlice key) {
-        return shown(order.get(key), hiddenFrom) != WriteLog.NONE;
+        return shown(find(key), hiddenFrom) != WriteLog.NONE;
     }
 
     public boolean has(ByteSlice key) {
-        return order.get(key) != WriteLog.NONE;
+        return find(key) != WriteLog.NONE;
     }
 
     public boolean mustNotExist(ByteSlice key) {
-        int write = order.get(key);
+        int write = find(key);
         return write != WriteLog.NONE && log.duplicate(write) != null;
     }
 
@@ -228,6 +249,9 @@ public final class MutationBuffer {
 
     /// Whether there is any, shown or not.
     public boolean hasWritesIn(KeyRange range) {
+        if (lookups != null) {
+            lookups.accept(range);
+        }
         int first = order.ceiling(range.start());
         return first != WriteLog.NONE && range.contains(log.key(first));
     }
@@ -310,7 +334,34 @@ public final class MutationBuffer {
     }
 
     public boolean isWrittenSince(ByteSlice key, int mark) {
-        return order.get(key) >= mark;
+        return find(key) >= mark;
+    }
+
+    /// Whether the newest write of every key in a range lies between two marks.
+    public boolean isWrittenOnlyBetween(KeyRange range, int fromMark, int toMark) {
+        for (int write = order.ceiling(range.start());
+                write != WriteLog.NONE && range.contains(log.key(write));
+                write = order.ceiling(log.key(write).successor())) {
+            if (write < fromMark || write >= toMark) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// The write at a position before the [mark][#mark].
+    public Write writeAt(int position) {
+        return log.get(position);
+    }
+
+    /// As [#writeAt], but reads no spilled value.
+    public ByteSlice keyAt(int position) {
+        return log.key(position);
+    }
+
+    /// Of the key and value at a position.
+    public long bytesAt(int position) {
+        return (long) log.key(position).length() + log.valueLength(position);
     }
 
     /// Takes back everything written since the mark, which stays valid. Later marks are void.

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 /// @param reads the spans to validate, in order
 /// @param snapshot at which they were read
 /// @param forUpdate the commit lies after this; not before the for-update timestamp of any lock
+/// @param regionDraws whether a computed commit must also lie after a timestamp that the primary's region draws
 /// @param locked whether it holds pessimistic locks
 /// @param limit the end of the schema lease
 /// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
@@ -30,6 +31,7 @@ public record CommitPlan(
         List<KeyRange> reads,
         Timestamp snapshot,
         Timestamp forUpdate,
+        boolean regionDraws,
         boolean locked,
         CommitLimit limit,
         long lockTimeoutMillis,

@@ -79,7 +79,7 @@ public final class Committer {
 
     /// Commits. Blocks until the outcome is known, or cannot be found out. Throws only before anything was sent.
     public CommitOutcome commit(CommitPlan plan) {
-        Prewriter prewriter = new Prewriter(calls, resolver, detector, plan);
+        Prewriter prewriter = new Prewriter(calls, resolver, detector, oracle, plan);
         CommitDriver driver =
                 new CommitDriver(
                         calls,
@@ -105,7 +105,7 @@ public final class Committer {
                 if (driver.mayHavePrewritten()) {
                     rollBack(plan.start(), plan.primary(), plan.keys());
                 } else if (plan.locked()) {
-                    giveBackLocks(plan.start(), plan.forUpdate(), plan.keys());
+                    giveBackLocks(plan.start(), plan.keys());
                 }
             }
             case CommitOutcome.Unknown(String why) -> {
@@ -147,7 +147,7 @@ public final class Committer {
 
     /// Gives back the locks of a transaction that prewrote nothing. Waits briefly, so that the
     /// client's next NOWAIT or SKIP LOCKED does not meet them; a slow release goes on in the background.
-    public void giveBackLocks(Timestamp start, Timestamp forUpdate, List<ByteSlice> keys) {
+    public void giveBackLocks(Timestamp start, List<ByteSlice> keys) {
         keepAlive.forget(start);
         if (keys.isEmpty()) {
             return;
@@ -160,7 +160,7 @@ public final class Committer {
                                         Set.of(),
                                         (header, batch) ->
                                                 new RegionRequest.PessimisticRollback(
-                                                        header, batch, start, forUpdate)))
+                                                        header, batch, start, Timestamp.MAX)))
                 .await(env, RELEASE_WAIT_NANOS);
     }
 

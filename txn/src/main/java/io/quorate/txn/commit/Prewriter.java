@@ -11,7 +11,9 @@ import io.quorate.region.api.RegionClient.SendResult;
 import io.quorate.region.api.RegionReply;
 import io.quorate.region.api.RegionReply.Answer;
 import io.quorate.region.api.RegionRequest;
+import io.quorate.region.internal.FreshCommit;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.lock.DetectorNode;
 import io.quorate.txn.lock.KeepAlive;
@@ -34,12 +36,19 @@ final class Prewriter {
     private final RegionCalls calls;
     private final LockResolver resolver;
     private final DetectorNode detector;
+    private final TimestampOracle oracle;
     private final CommitPlan plan;
 
     /// Set once a region refused: the others need not try any longer.
     private volatile boolean givenUp;
 
-    Prewriter(RegionCalls calls, LockResolver resolver, DetectorNode detector, CommitPlan plan) {
+    Prewriter(
+            RegionCalls calls,
+            LockResolver resolver,
+            DetectorNode detector,
+            TimestampOracle oracle,
+            CommitPlan plan) {
+        this.oracle = oracle;
         this.calls = calls;
         this.resolver = resolver;
         this.detector = detector;
@@ -87,6 +96,10 @@ final class Prewriter {
                 listsSecondaries
                         ? plan.keys().stream().filter(key -> !key.equals(plan.primary())).toList()
                         : List.of();
+        Timestamp forUpdate =
+                plan.regionDraws() && (onePhase || listsSecondaries)
+                        ? FreshCommit.after(plan.forUpdate())
+                        : plan.forUpdate();
         Timestamp maxCommit = plan.limit().latest();
         long waitMillis = waiting.takeMillis();
         SendResult sent =
@@ -99,7 +112,7 @@ final class Prewriter {
                                         mutations,
                                         plan.primary(),
                                         plan.start(),
-                                        plan.forUpdate(),
+                                        forUpdate,
                                         plan.ageMillis().getAsLong() + KeepAlive.FIRST_TTL_MILLIS,
                                         onePhase,
                                         maxCommit,
@@ -141,10 +154,13 @@ final class Prewriter {
             case KeyError.TooOld _ ->
                     new PrewriteResult.Refused(new AbortReason.RolledBack("it is too old"));
             case KeyError.Committed(var commit) -> new PrewriteResult.Committed(commit);
-            case KeyError.CommitTooLate(Timestamp refused) ->
-                    plan.limit().extend().isAfter(refused)
-                            ? null
-                            : new PrewriteResult.Refused(new AbortReason.SchemaChanged());
+            case KeyError.CommitTooLate(Timestamp refused) -> {
+                // Leases are renewed by the last timestamp that this node has seen.
+                oracle.next();
+                yield plan.limit().extend().isAfter(refused)
+                        ? null
+                        : new PrewriteResult.Refused(new AbortReason.SchemaChanged());
+            }
             case KeyError.CommitTooEarly error -> throw impossible(error);
             case KeyError.LockNotFound error -> throw impossible(error);
             case KeyError.WaitTimeout error -> throw impossible(error);

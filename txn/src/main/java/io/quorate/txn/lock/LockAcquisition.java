@@ -214,7 +214,9 @@ final class LockAcquisition {
             ByteSlice primary = primaryFor(part);
             table.add(locked, primary, new HeldLock(request.mode(), reply.forUpdate()));
             // At once, because the wait for a later key may outlast the first time to live.
-            keepAlive.watch(request.start(), primary, request.ageMillis());
+            if (!table.isBorrowed()) {
+                keepAlive.watch(request.start(), primary, request.ageMillis());
+            }
         }
         retry(part.of(count, part.keys().size()));
         if (request.onNewer() == OnNewer.READ) {

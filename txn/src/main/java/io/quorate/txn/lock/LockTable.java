@@ -20,6 +20,16 @@ public final class LockTable {
 
     private Timestamp latestForUpdate = Timestamp.ZERO;
     private @Nullable ByteSlice primary;
+    private boolean isBorrowed;
+
+    /// The locks belong to a transaction that another object, perhaps on another node, keeps alive and ends.
+    public void borrow() {
+        isBorrowed = true;
+    }
+
+    public boolean isBorrowed() {
+        return isBorrowed;
+    }
 
     /// The key whose lock stands for the transaction: the first one that was locked. Null while there is none.
     public @Nullable ByteSlice primary() {
@@ -58,6 +68,16 @@ public final class LockTable {
         return held.mark();
     }
 
+    /// The lock or upgrade at a position before the [mark][#mark].
+    public LockLog.Entry entryAt(int position) {
+        return held.entryAt(position);
+    }
+
+    /// Of the last entry of a key that is held.
+    public int positionOf(ByteSlice key) {
+        return held.positionOf(key);
+    }
+
     /// Forgets the locks and upgrades since a mark, and returns their keys, which are now among [#perhaps]. The primary
     /// goes last, so no remaining lock names a released one.
     public SortedSet<ByteSlice> rollbackTo(int mark) {
@@ -69,7 +89,7 @@ public final class LockTable {
         return keys;
     }
 
-    void add(List<ByteSlice> keys, ByteSlice withPrimary, HeldLock lock) {
+    public void add(List<ByteSlice> keys, ByteSlice withPrimary, HeldLock lock) {
         Check.that(
                 primary == null || primary.equals(withPrimary),
                 "the primary stays while any lock names it");
@@ -92,7 +112,7 @@ public final class LockTable {
         perhaps.clear();
     }
 
-    void addPerhaps(List<ByteSlice> keys) {
+    public void addPerhaps(List<ByteSlice> keys) {
         perhaps.addAll(keys);
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// into wider spans, which can only cause more conflicts. Safe for several threads.
 public final class ReadSet {
     private static final long BYTES_MAX = 4 << 20;
+    private static final long UNCOUNTED_BYTES_MAX = 256 << 10;
 
     /// What a span takes besides its keys.
     private static final int SPAN_BYTES = 160;
@@ -25,7 +26,9 @@ public final class ReadSet {
     /// Write memory is taken in such steps, but for the first.
     private static final long STEP_BYTES = 32 << 10;
 
-    private final WriteMemory memory;
+    /// Null for a set that is too small to count.
+    private final @Nullable WriteMemory memory;
+
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -41,7 +44,12 @@ public final class ReadSet {
         this(memory, BYTES_MAX);
     }
 
-    ReadSet(WriteMemory memory, long bytesMax) {
+    /// A small set that needs no [#release].
+    public static ReadSet uncounted() {
+        return new ReadSet(null, UNCOUNTED_BYTES_MAX);
+    }
+
+    ReadSet(@Nullable WriteMemory memory, long bytesMax) {
         this.memory = memory;
         this.bytesMax = bytesMax;
     }
@@ -93,7 +101,7 @@ public final class ReadSet {
             while (bytes > bytesMax && spans.size() > 1) {
                 coalesce();
             }
-            while (isCounted && !isReleased && bytes > takenBytes + STEP_BYTES) {
+            while (memory != null && isCounted && !isReleased && bytes > takenBytes + STEP_BYTES) {
                 memory.take(STEP_BYTES, takenBytes);
                 takenBytes += STEP_BYTES;
             }
@@ -107,7 +115,9 @@ public final class ReadSet {
         lock.lock();
         try {
             isReleased = true;
-            memory.giveBack(takenBytes);
+            if (memory != null) {
+                memory.giveBack(takenBytes);
+            }
             takenBytes = 0;
         } finally {
             lock.unlock();

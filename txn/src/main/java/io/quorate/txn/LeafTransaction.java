@@ -1,0 +1,132 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.DuplicateError;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.buffer.LockLog;
+import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.leaf.Delta;
+import io.quorate.txn.leaf.Seed;
+import io.quorate.txn.lock.LockTable;
+import io.quorate.txn.read.ReadSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that starts from a [Seed] and ends in a [Delta].
+final class LeafTransaction implements LeafTransactions.Leaf {
+    /// A longer wait is left to the root, whose session shows it in `pg_locks`.
+    static final long WAIT_MILLIS_MAX = 50;
+
+    /// Siblings lock out of order, so they must not wait. 0 would mean no limit.
+    private static final long SIBLING_WAIT_MILLIS_MAX = 1;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final Services services;
+    private final PercolatorTransaction transaction;
+    private final TransactionParts parts;
+    private final @Nullable ReadSet lookups;
+    private final Mark seeded;
+    private Mark checkpoint;
+
+    private record Mark(int writes, TransactionLocks.Mark locks) {}
+
+    LeafTransaction(Services services, Seed seed) {
+        this.services = services;
+
+        transaction = PercolatorTransaction.leaf(services, seed.options());
+        parts = transaction.parts();
+        Timestamp shared = seed.sharedSnapshot();
+        parts.locks().borrow(seed.locks());
+        parts.locks().fixTimeout(shared == null ? WAIT_MILLIS_MAX : SIBLING_WAIT_MILLIS_MAX);
+        MutationBuffer buffer = parts.buffer();
+        try {
+            seed.writes()
+                    .forEach(write ->
+                            buffer.put(
+                                    write.key(), write.value(), write.duplicate(), write.floor()));
+        } catch (RuntimeException refused) {
+            transaction.rollback();
+            throw refused;
+        }
+        transaction.markStatement();
+        Timestamp start = seed.start();
+        if (start != null) {
+            parts.lifetime()
+                    .startAt(
+                            start,
+                            services.env().clock().nanos() - seed.ageMillis() * NANOS_PER_MILLI);
+        }
+        if (shared != null) {
+            parts.snapshots().share(shared);
+        }
+        lookups = seed.isPartial() ? ReadSet.uncounted() : null;
+        if (lookups != null) {
+            buffer.reportLookupsTo(lookups::add);
+        }
+        seeded = mark();
+        checkpoint = seeded;
+    }
+
+    private Mark mark() {
+        return new Mark(parts.buffer().mark(), parts.locks().mark());
+    }
+
+    @Override
+    public Transaction transaction() {
+        return transaction;
+    }
+
+    @Override
+    public long bytes() {
+        return parts.buffer().requestBytes() + parts.buffer().lockBytes();
+    }
+
+    @Override
+    public void checkpoint() {
+        checkpoint = mark();
+    }
+
+    @Override
+    public ByteSlice delta(Function<DuplicateError, ByteSlice> duplicates) {
+        LockTable table = parts.locks().table();
+        List<ByteSlice> strays = new ArrayList<>(table.perhaps());
+        for (int i = checkpoint.locks().held(); i < table.mark(); i++) {
+            strays.add(table.entryAt(i).key());
+        }
+        List<LockLog.Entry> held =
+                IntStream.range(seeded.locks().held(), checkpoint.locks().held())
+                        .mapToObj(table::entryAt)
+                        .toList();
+        ReadSet reads = parts.readSet();
+        return new Delta(
+                        parts.lifetime().startedAt(),
+                        table.primary(),
+                        held,
+                        parts.locks().notedBefore(checkpoint.locks()),
+                        strays,
+                        IntStream.range(seeded.writes(), checkpoint.writes())
+                                .mapToObj(parts.buffer()::writeAt)
+                                .toList(),
+                        reads == null ? List.of() : reads.without(_ -> false),
+                        lookups == null ? List.of() : lookups.without(_ -> false))
+                .encode(duplicates);
+    }
+
+    @Override
+    public void abandon() {
+        checkpoint = seeded;
+        parts.buffer().rollbackTo(seeded.writes());
+        parts.locks().rollbackTo(seeded.locks(), parts.lifetime().startedAt(), _ -> {});
+    }
+
+    @Override
+    public Timestamp lastSeen() {
+        return services.oracle().lastSeen();
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.txn;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.tso.internal.OracleContact;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionManager.Outcome;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.call.Backoff;
+import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.leaf.ReceiptSlots;
+import io.quorate.txn.leaf.Seed;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The [LeafTransactions] of a node.
+final class Leaves implements LeafTransactions {
+    /// How long an outcome is asked for: an election, and the time to live of a dead coordinator's locks.
+    private static final long RESOLVE_NANOS = 15_000_000_000L;
+
+    private static final long BACKOFF_FIRST_NANOS = 2_000_000;
+    private static final long BACKOFF_MAX_NANOS = 200_000_000;
+
+    private final Services services;
+    private final ReceiptSlots slots;
+
+    Leaves(Services services) {
+        this.services = services;
+        slots = new ReceiptSlots(services.env(), services.oracle());
+    }
+
+    ReceiptSlots slots() {
+        return slots;
+    }
+
+    @Override
+    public Fork fork(Transaction root, List<KeyRange> ranges, boolean hasSiblings) {
+        return new RootFork(services, ((PercolatorTransaction) root).parts(), ranges, hasSiblings);
+    }
+
+    @Override
+    public boolean hasPrimary(Transaction root) {
+        return root.isOptimistic()
+                || ((PercolatorTransaction) root).parts().locks().primary() != null;
+    }
+
+    @Override
+    public Leaf beginLeaf(ByteSlice seed) {
+        return new LeafTransaction(services, Seed.decode(seed));
+    }
+
+    @Override
+    public @Nullable Receipt openReceipt(ByteSlice prefix) {
+        if (!OracleContact.isInTouch(services.oracle())) {
+            return null;
+        }
+        Receipt receipt = slots.take(prefix);
+        services.running().began(receipt.start());
+        return receipt;
+    }
+
+    @Override
+    public Whole beginWhole(TransactionOptions options, Receipt receipt) {
+        Timestamp now = services.oracle().next();
+        PercolatorTransaction transaction =
+                PercolatorTransaction.whole(services, options, receipt, now);
+        if (!transaction.isOptimistic()) {
+            try {
+                // The first lock is the primary.
+                transaction.lock(List.of(receipt.key()), RowLock.NO_KEY_UPDATE, WaitPolicy.WAIT);
+            } catch (RuntimeException refused) {
+                transaction.rollback();
+                throw refused;
+            }
+        }
+        return new WholeTransaction(transaction, receipt, now);
+    }
+
+    private record WholeTransaction(
+            Transaction transaction, Receipt receipt, Timestamp unusedTimestamp) implements Whole {
+        @Override
+        public void putReceipt(ByteSlice result) {
+            ByteWriter value = new ByteWriter(Long.BYTES + result.length());
+            value.putLong(receipt.start().value());
+            value.putRaw(result);
+            transaction.overwrite(receipt.key(), value.intoSlice(), unusedTimestamp);
+        }
+    }
+
+    @Override
+    public void closeReceipt(Receipt receipt, @Nullable Timestamp unused) {
+        services.running().ended(receipt.start());
+        slots.giveBack(receipt, unused);
+    }
+
+    @Override
+    public @Nullable ByteSlice resolve(Receipt receipt) {
+        @Nullable ByteSlice[] result = new ByteSlice[1];
+        try {
+            Cancellation.ignore(() -> result[0] = awaitOutcome(receipt));
+        } finally {
+            services.running().ended(receipt.start());
+        }
+        slots.giveBack(receipt, null);
+        return result[0];
+    }
+
+    /// Asks as any other transaction would, since the coordinator may be alive. A missing primary is rolled back, which stops
+    /// a late prewrite.
+    private @Nullable ByteSlice awaitOutcome(Receipt receipt) {
+        long deadline = services.env().clock().nanos() + RESOLVE_NANOS;
+        Backoff backoff = new Backoff(services.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
+        String why;
+        do {
+            try {
+                Outcome outcome =
+                        services.resolver().outcome(receipt.key(), receipt.start(), () -> false);
+                if (outcome == Outcome.ABORTED) {
+                    return null;
+                }
+                ByteSlice result = outcome == Outcome.COMMITTED ? read(receipt) : null;
+                if (result != null) {
+                    return result;
+                }
+                why = "the node that runs it does not answer";
+            } catch (QuorateException unreachable) {
+                why = unreachable.message();
+            }
+            backoff.pause();
+        } while (services.env().clock().nanos() - deadline < 0);
+        throw new OutcomeToken(receipt.start(), receipt.key()).unknown(why);
+    }
+
+    /// Null if a request from before a restart of this node has overwritten it.
+    private @Nullable ByteSlice read(Receipt receipt) {
+        ByteSlice value =
+                PercolatorTransaction.at(services.oracle().next(), services).get(receipt.key());
+        return value != null && new ByteReader(value).getLong() == receipt.start().value()
+                ? value.slice(Long.BYTES)
+                : null;
+    }
+}
