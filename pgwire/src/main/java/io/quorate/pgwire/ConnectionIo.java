@@ -14,7 +14,6 @@ import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +37,12 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     private static final int FRESH_BUFFER_BYTES = 8 << 10;
     private static final int BATCH = 64;
 
+    /// How many places of messages that were taken stay in the list.
+    private static final int TAKEN_KEPT_MAX = 1_024;
+
+    /// Replaces a message that was taken, which may be large.
+    private static final FrontendMessage CONSUMED = new FrontendMessage.Flush();
+
     /// Sleeping takes about as long.
     private static final long SHORT_GAP_NANOS = 150_000L;
 
@@ -57,7 +62,10 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
     /// Writes that the event loop has not finished yet.
     private final AtomicInteger unsent = new AtomicInteger();
 
-    private final ArrayDeque<FrontendMessage> taken = new ArrayDeque<>();
+    /// Those from `takenFrom` on are still to come.
+    private final List<FrontendMessage> taken = new ArrayList<>();
+
+    private int takenFrom;
     private final List<Batch> scratch = new ArrayList<>();
 
     /// Read and not handed over yet. Owned by the event loop.
@@ -108,7 +116,9 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     /// As [#next()]; null if none comes in time, or after [#wake]. The message before it is no longer counted.
     @Nullable FrontendMessage next(long timeoutNanos) {
-        if (taken.isEmpty()) {
+        if (takenFrom == taken.size()) {
+            taken.clear();
+            takenFrom = 0;
             previousBytes += takenBytes;
             takenBytes = 0;
         }
@@ -119,15 +129,24 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         if (taken.isEmpty()) {
             fetch(timeoutNanos);
         }
-        return taken.poll();
+        if (takenFrom >= TAKEN_KEPT_MAX) {
+            taken.subList(0, takenFrom).clear();
+            takenFrom = 0;
+        }
+        return takenFrom == taken.size() ? null : taken.set(takenFrom++, CONSUMED);
     }
 
     /// The next message if it is there already, without taking it.
     @Nullable FrontendMessage peek() {
-        if (taken.isEmpty()) {
-            fetch(0);
+        return peek(0, 0);
+    }
+
+    /// The message that follows so many others, without taking any; null if it does not come in time.
+    @Nullable FrontendMessage peek(int skipped, long waitNanos) {
+        if (takenFrom + skipped == taken.size()) {
+            fetch(waitNanos);
         }
-        return taken.peek();
+        return takenFrom + skipped < taken.size() ? taken.get(takenFrom + skipped) : null;
     }
 
     private void fetch(long waitNanos) {
@@ -135,9 +154,7 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
             return;
         }
         Batch batch = scratch.removeLast();
-        for (FrontendMessage message : batch.messages()) {
-            taken.add(message);
-        }
+        taken.addAll(batch.messages());
         previousBytes += takenBytes;
         takenBytes = batch.bytes();
         if (waitingBytes.addAndGet(-batch.bytes()) <= waitingBytesMax() / 2

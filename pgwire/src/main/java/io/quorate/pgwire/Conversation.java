@@ -14,6 +14,7 @@ import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
+import io.quorate.sql.internal.pipeline.PipelinedSession;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -37,6 +38,7 @@ final class Conversation {
     private final BooleanSupplier shuttingDown;
     private final Portals portals;
     private final CopyFlow copies;
+    private final MessagePipeline pipeline;
     private final RowDescriptions descriptions;
     private @Nullable Prepared unnamed;
     private boolean skipping;
@@ -61,6 +63,10 @@ final class Conversation {
         this.reported = reported;
         portals = new Portals(session);
         copies = new CopyFlow(io, reply);
+        pipeline = new MessagePipeline(session, io, this::find);
+        if (session instanceof PipelinedSession pipelined) {
+            pipelined.setPipeline(pipeline);
+        }
     }
 
     /// Waits for the client's next message, and sends notifications meanwhile. Throws when an idle timeout expires,
@@ -166,6 +172,7 @@ final class Conversation {
                 } else if (script.size() == 1) {
                     session.expectSync();
                 }
+                pipeline.setScript(script.subList(i + 1, script.size()));
                 last = runSimple(session.prepare(script.get(i)));
             }
             // The last statement is complete only once the implicit transaction has committed.
@@ -174,6 +181,7 @@ final class Conversation {
         } catch (RuntimeException | Error failure) {
             report(InternalErrors.ofStatement(failure));
         }
+        pipeline.setScript(null);
         ready();
     }
 
@@ -273,11 +281,8 @@ final class Conversation {
         }
 
         descriptions.bound(prepared, bind.resultFormats());
-        boolean[] binary = new boolean[expected];
-        for (int i = 0; i < expected; i++) {
-            binary[i] = isBinary(bind.parameterFormats(), i);
-        }
-        portals.bind(bind.portal(), prepared, bind.values(), binary, bind.resultFormats());
+
+        portals.bind(bind.portal(), prepared, bind.values(), bind.binary(), bind.resultFormats());
         reply.bare('2');
     }
 
@@ -287,14 +292,6 @@ final class Conversation {
                     ErrorCode.PROTOCOL_VIOLATION,
                     "bind message has " + formats.length + " " + what + " but " + count + " " + of);
         }
-    }
-
-    private static boolean isBinary(int[] formats, int position) {
-        return switch (formats.length) {
-            case 0 -> false;
-            case 1 -> formats[0] == 1;
-            default -> formats[position] == 1;
-        };
     }
 
     private void describeStatement(String name) {
@@ -319,8 +316,12 @@ final class Conversation {
         }
     }
 
+    private @Nullable Prepared find(String name) {
+        return name.isEmpty() ? unnamed : session.prepared(name);
+    }
+
     private Prepared statement(String name) {
-        Prepared prepared = name.isEmpty() ? unnamed : session.prepared(name);
+        Prepared prepared = find(name);
         if (prepared == null) {
             throw new QuorateException(
                     ErrorCode.INVALID_SQL_STATEMENT_NAME,

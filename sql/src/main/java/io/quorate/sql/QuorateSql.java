@@ -46,7 +46,9 @@ import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.notify.NotificationHub;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.sequence.Sequences;
+import io.quorate.sql.session.Delegates;
 import io.quorate.sql.session.SqlSession;
+import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.plancache.PlanCache;
 import io.quorate.sql.session.service.CatalogUpgrade;
 import io.quorate.sql.session.service.DatabaseAccess;
@@ -83,6 +85,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     private final TemporaryFiles files;
     private final ClusterStages stages;
     private final Services services;
+    private final Delegates delegates;
+    private final ForwardingNode forwarding;
     private final CatalogUpgrade upgrade = new CatalogUpgrade();
     private final ConnectionSlots slots;
     private final Backups backups;
@@ -228,6 +232,8 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
                         new NotificationHub(env, transactions, oracle, meta::nodes),
                         monitor,
                         regions);
+        delegates = new Delegates(services, this::freeProcessId);
+        forwarding = delegates.gateway();
         backups =
                 new Backups(
                         env,
@@ -344,6 +350,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
         schemas.start();
         services.sequences().start();
         services.statistics().start();
+        delegates.start();
         new JobResumer(schemas, this::resumeIndexJobs).start();
     }
 
@@ -433,6 +440,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
             SqlSession session =
                     new SqlSession(
                             services,
+                            forwarding,
                             new SessionLogin(schemas, user, database, processId, client),
                             settings,
                             () -> {
@@ -456,6 +464,7 @@ public final class QuorateSql implements SqlEngine, AutoCloseable {
     /// Stops keeping the lease; open sessions end with their connections.
     @Override
     public void close() {
+        delegates.close();
         services.notifications().stop();
         services.statistics().stop();
         services.sequences().stop();

@@ -41,7 +41,16 @@ public sealed interface FrontendMessage {
             int[] parameterFormats,
             List<@Nullable ByteSlice> values,
             int[] resultFormats)
-            implements FrontendMessage {}
+            implements FrontendMessage {
+        /// Of each value, whether it is in binary form. The number of formats must be valid.
+        public boolean[] binary() {
+            boolean[] binary = new boolean[values.size()];
+            for (int i = 0; i < binary.length && parameterFormats.length > 0; i++) {
+                binary[i] = parameterFormats[parameterFormats.length == 1 ? 0 : i] == 1;
+            }
+            return binary;
+        }
+    }
 
     record DescribeStatement(String statement) implements FrontendMessage {}
 

@@ -12,8 +12,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param locked the tables under a locking clause such as FOR UPDATE
 /// @param scans how often the statement names a stored table to read it
-public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> locked, int scans) {
-    public static final TableAccess NONE = new TableAccess(List.of(), List.of(), 0);
+public record TableAccess(
+        List<TableDescriptor> scanned,
+        List<TableDescriptor> locked,
+        int scans,
+        boolean readsSystemViews) {
+    public static final TableAccess NONE = new TableAccess(List.of(), List.of(), 0, false);
 
     public static TableAccess of(BoundStatement statement) {
         Collector found = new Collector();
@@ -21,7 +25,8 @@ public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> l
         return new TableAccess(
                 List.copyOf(found.scanned.values()),
                 List.copyOf(found.locked.values()),
-                found.scans);
+                found.scans,
+                found.readsSystemViews);
     }
 
     public boolean locksRows() {
@@ -32,6 +37,7 @@ public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> l
         private final Map<Long, TableDescriptor> scanned = new TreeMap<>();
         private final Map<Long, TableDescriptor> locked = new TreeMap<>();
         private int scans;
+        private boolean readsSystemViews;
 
         void statement(BoundStatement statement) {
             switch (statement) {
@@ -98,6 +104,8 @@ public record TableAccess(List<TableDescriptor> scanned, List<TableDescriptor> l
             if (rel instanceof Rel.Scan scan && scan.relation() instanceof TableDescriptor table) {
                 scanned.put(table.oid(), table);
                 scans++;
+            } else if (rel instanceof Rel.Scan) {
+                readsSystemViews = true;
             }
         }
     }

@@ -25,6 +25,7 @@ public final class CompiledPlan {
     private final RequiredPrivileges privileges;
     private final SchemaReads reads;
     private final Contention contention = new Contention();
+    private final Forwardability forwardability;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
     public CompiledPlan(PhysicalPlan physical) {
@@ -41,6 +42,7 @@ public final class CompiledPlan {
         this.reads = reads;
         this.privileges = privileges;
         this.physical = physical;
+        this.forwardability = new Forwardability(physical);
         this.pointScan = PointQuery.scanOf(physical);
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
     }
@@ -63,7 +65,11 @@ public final class CompiledPlan {
         return pointScan != null;
     }
 
-    /// The one thing about it that changes; it affects no result.
+    public Forwardability forwardability() {
+        return forwardability;
+    }
+
+    /// Like [#forwardability] it changes, and affects no result.
     public Contention contention() {
         return contention;
     }

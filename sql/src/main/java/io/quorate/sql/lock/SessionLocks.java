@@ -145,6 +145,16 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return holds.containsKey(new Key(tag, mode));
     }
 
+    /// Whether it holds no advisory lock, and no table lock that conflicts with those of ordinary statements.
+    public boolean holdsOnlyWeakTableLocks() {
+        for (Key key : holds.keySet()) {
+            if (key.tag().space() != LockSpace.TABLES || !key.mode().isWeak()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Undoes one lock of [Scope#SESSION]; false if there is none.
     public boolean unlock(LockTag tag, TableLockMode mode) {
         Hold hold = holds.get(new Key(tag, mode));

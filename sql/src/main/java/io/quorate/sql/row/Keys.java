@@ -42,6 +42,13 @@ public final class Keys {
         return prefixes;
     }
 
+    /// What the receipts of forwarded changes to a table begin with. It precedes the rows, since no index has the number 0.
+    public static ByteSlice receiptsOf(TableDescriptor table) {
+        ByteWriter out = storagePrefix(storageOf(table, table.primary()));
+        out.putShort(0);
+        return out.toSlice();
+    }
+
     /// All keys of one index.
     public static KeyRange ofIndex(TableDescriptor table, IndexDescriptor index) {
         return KeyRange.prefix(indexPrefix(table, index).toSlice());

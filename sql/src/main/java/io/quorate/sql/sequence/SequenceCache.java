@@ -2,21 +2,36 @@ package io.quorate.sql.sequence;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// A session's access to sequences. As in PostgreSQL, the values that CACHE preallocates belong to the
-/// session, and another session's `setval` does not affect them.
+/// session, and another session's `setval` does not affect them. It also holds values that were drawn for a statement
+/// that has yet to run on this node.
 public final class SequenceCache {
     private final Sequences sequences;
     private final Map<Long, Batch> cached = new TreeMap<>();
 
+    /// Consecutive values of the sequence with this oid.
+    public record Values(long oid, long first, long count) {}
+
     /// @param sequence as it was when the values were drawn; ALTER SEQUENCE discards them
-    private record Batch(SequenceDescriptor sequence, ValueRange values) {}
+    /// @param ranges not empty
+    private record Batch(SequenceDescriptor sequence, Deque<ValueRange> ranges) {}
 
     public SequenceCache(Sequences sequences) {
         this.sequences = sequences;
+    }
+
+    public boolean has(SequenceDescriptor sequence) {
+        Batch batch = cached.get(sequence.oid());
+        return batch != null && batch.sequence().equals(sequence);
     }
 
     /// `nextval`; SEQUENCE_LIMIT_EXCEEDED if no value is left.
@@ -24,12 +39,26 @@ public final class SequenceCache {
     /// @param wanted how many values the caller is certain to take now, this one included
     public long next(SequenceDescriptor sequence, int wanted) {
         Batch batch = cached.remove(sequence.oid());
+        if (batch == null || !batch.sequence().equals(sequence)) {
+            batch = new Batch(sequence, new ArrayDeque<>(1));
+            batch.ranges().add(draw(sequence, wanted));
+        }
+        ValueRange values = batch.ranges().removeFirst();
+        if (values.count() > 1) {
+            batch.ranges()
+                    .addFirst(
+                            new ValueRange(
+                                    values.first() + sequence.increment(), values.count() - 1));
+        }
+        if (!batch.ranges().isEmpty()) {
+            cached.put(sequence.oid(), batch);
+        }
+        return values.first();
+    }
+
+    private ValueRange draw(SequenceDescriptor sequence, int wanted) {
         ValueRange values =
-                batch != null && batch.sequence().equals(sequence)
-                        ? batch.values()
-                        : sequences.draw(
-                                sequence,
-                                Math.ceilDiv(wanted, sequence.cache()) * sequence.cache());
+                sequences.draw(sequence, Math.ceilDiv(wanted, sequence.cache()) * sequence.cache());
         if (values.count() == 0) {
             boolean up = sequence.increment() > 0;
             throw new QuorateException(
@@ -40,15 +69,43 @@ public final class SequenceCache {
                                     sequence.name(),
                                     up ? sequence.maximum() : sequence.minimum()));
         }
-        if (values.count() > 1) {
-            cached.put(
-                    sequence.oid(),
-                    new Batch(
-                            sequence,
-                            new ValueRange(
-                                    values.first() + sequence.increment(), values.count() - 1)));
+        return values;
+    }
+
+    /// The values that are valid in a schema, each sequence's in the order of their use.
+    public List<Values> values(Schema schema) {
+        List<Values> all = new ArrayList<>(cached.size());
+        cached.forEach((oid, batch) -> {
+            if (batch.sequence().equals(schema.sequence(oid))) {
+                batch.ranges()
+                        .forEach(range -> all.add(new Values(oid, range.first(), range.count())));
+            }
+        });
+        return all;
+    }
+
+    /// Makes these the next values of their sequences.
+    public void putBack(List<Values> values, Schema schema) {
+        for (Values each : values.reversed()) {
+            SequenceDescriptor sequence = schema.sequence(each.oid());
+            if (sequence != null) {
+                cached.compute(
+                                each.oid(),
+                                (_, batch) ->
+                                        batch != null && batch.sequence().equals(sequence)
+                                                ? batch
+                                                : new Batch(sequence, new ArrayDeque<>(1)))
+                        .ranges()
+                        .addFirst(new ValueRange(each.first(), each.count()));
+            }
         }
-        return values.first();
+    }
+
+    /// Drops the values of sequences without CACHE, which would be out of order in a later statement.
+    public void dropUncached() {
+        if (!cached.isEmpty()) {
+            cached.values().removeIf(batch -> batch.sequence().cache() == 1);
+        }
     }
 
     /// `setval`.

@@ -5,27 +5,25 @@ import io.quorate.common.env.Clock;
 import io.quorate.common.env.RoundTrips;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
-import io.quorate.sql.access.Principal;
 import io.quorate.sql.activity.SessionActivity;
-import io.quorate.sql.api.Client;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Prepared;
-import io.quorate.sql.api.Session;
 import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.api.Session.ScriptStatement;
 import io.quorate.sql.api.Session.TransactionStatus;
 import io.quorate.sql.catalog.Schema;
-import io.quorate.sql.catalog.SystemView.SystemContext;
-import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.exec.spill.HeapSize;
+import io.quorate.sql.internal.pipeline.Pipeline;
+import io.quorate.sql.internal.pipeline.PipelinedSession;
 import io.quorate.sql.monitor.StatementKey;
 import io.quorate.sql.monitor.StatementMonitor;
 import io.quorate.sql.monitor.StatementRun;
-import io.quorate.sql.notify.SessionChannels;
 import io.quorate.sql.parse.ParsedStatement;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.forward.Forwarder;
+import io.quorate.sql.session.forward.ForwardingNode;
 import io.quorate.sql.session.portal.BoundPortal;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.portal.RowPortal;
@@ -39,18 +37,10 @@ import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.prepared.StatementPlanner;
-import io.quorate.sql.session.runner.CatalogCalls;
-import io.quorate.sql.session.runner.SessionFunctions;
-import io.quorate.sql.session.runner.SessionSequences;
-import io.quorate.sql.session.runner.SessionSignals;
 import io.quorate.sql.session.runner.StatementRunner;
-import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.service.Services;
-import io.quorate.sql.session.service.Workspaces;
-import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.setting.StatementSettings;
 import io.quorate.sql.session.state.Activity;
-import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
@@ -58,23 +48,22 @@ import io.quorate.sql.session.utility.StatementDispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session on this node: the calls of the protocol, each handed to the part that does the work.
-public final class SqlSession implements Session {
+public final class SqlSession implements PipelinedSession {
     private final Clock clock;
     private final RoundTrips roundTrips = new RoundTrips();
     private final StatementMonitor monitor;
     private final Runnable onClose;
     private final SessionMemory memory;
-    private final NoticeQueue notices;
+    private final SessionParts parts;
     private final TransactionState transactions;
     private final SessionScope session;
-    private final Cancels cancels;
+    private final Forwarder forwarder;
     private final Activity activity;
-    private final Workspaces workspaces;
+
     private final NamedStatements named;
     private final Cursors cursors;
     private final CachedPlans cachedPlans;
@@ -88,115 +77,45 @@ public final class SqlSession implements Session {
 
     public SqlSession(
             Services services,
+            ForwardingNode forwarding,
             SessionLogin login,
             Map<String, String> startSettings,
             Runnable onClose) {
         this.onClose = onClose;
         clock = services.env().clock();
         monitor = services.monitor();
-        memory = new SessionMemory(services.limits().heap());
-        notices = new NoticeQueue(memory.state());
-        Settings settings =
-                new Settings(
-                        Map.of(
-                                "log_min_duration_statement",
-                                monitor.slowSetting(),
-                                "max_connections",
-                                Integer.toString(services.limits().connectionsMax()),
-                                "superuser_reserved_connections",
-                                Integer.toString(services.limits().superuserConnections())),
-                        notices::add,
-                        memory.state());
-        transactions = newTransactions(services, login, settings, memory);
-        notices.undoOnRetry(transactions.undo());
-        session =
-                new SessionScope(login, settings, transactions, services.catalogFunctions()::names);
-        try {
-            transactions.newestSchema().database().settings().forEach(settings::start);
-            login.role().settingsIn(0).forEach(settings::start);
-            login.role().settingsIn(login.database()).forEach(settings::start);
-            startSettings.forEach(settings::start);
-        } catch (RuntimeException refused) {
-            release(transactions, memory);
-            throw refused;
-        }
-        cancels = new Cancels(services.env());
-        activity = new Activity(clock, login.client(), settings, cancels);
-        workspaces = new Workspaces(services.memory(), services.files(), settings);
-        named = new NamedStatements(memory);
-        cursors = new Cursors(transactions, memory, workspaces);
-        transactions.addListener(cursors);
-        cachedPlans = new CachedPlans(session, services.schemas(), services.plans());
-        planner =
-                new StatementPlanner(services.binder(), services.planner(), clock, session, memory);
-        SessionFunctions functions =
-                new SessionFunctions(
-                        services.env(),
-                        session,
-                        new SessionSequences(services.sequences(), session),
-                        new SessionSignals(services.env(), services.sessions(), session),
-                        new CatalogCalls(services, session),
-                        services.locks(),
-                        systemViews(services, session, named, cursors));
-        runner =
-                new StatementRunner(
-                        functions, workspaces, services.statistics(), services.stages());
+        parts = new SessionParts(services, login, true, startSettings);
+        memory = parts.memory();
+        session = parts.session();
+        transactions = session.transactions();
+        activity = new Activity(clock, login.client(), session.settings(), parts.cancels());
+        named = parts.named();
+        cursors = parts.cursors();
+        cachedPlans = parts.statements().cache();
+        planner = parts.statements().planner();
+        runner = parts.runner();
+        forwarder =
+                new Forwarder(
+                        forwarding,
+                        parts.statements(),
+                        parts.functions().sequences(),
+                        services.schemas().leases(),
+                        cursors::hasAtMostOne);
+        transactions.addListener(forwarder);
         dispatcher =
                 new StatementDispatcher(
                         services,
-                        functions,
-                        new RowPortals(planner, runner, activity),
+                        parts.functions(),
+                        new RowPortals(planner, runner, forwarder, activity),
                         cachedPlans,
                         named,
                         cursors,
                         memory);
     }
 
-    private static TransactionState newTransactions(
-            Services services, SessionLogin login, Settings settings, SessionMemory memory) {
-        long database = login.database();
-        int processId = login.processId();
-        Client client = login.client();
-        return new TransactionState(
-                services.transactions(),
-                services.schemas(),
-                settings,
-                new TemporaryObjects(
-                        database, services.schemas()::newId, processId, memory.state()),
-                client,
-                new SessionChannels(
-                        services.notifications(),
-                        database,
-                        processId,
-                        client,
-                        memory.state().open("a notification")),
-                services.locks()
-                        .open(
-                                processId,
-                                () -> settings.forStatements().lockTimeoutMillis(),
-                                client::disconnect),
-                memory.running(),
-                memory.state());
-    }
-
-    private static Function<Schema, SystemContext> systemViews(
-            Services services, SessionScope session, NamedStatements named, Cursors cursors) {
-        return schema -> {
-            Principal reader = session.principal();
-            return new SystemContext(
-                    schema,
-                    reader.oid(),
-                    reader.schema(),
-                    session.settings()::listed,
-                    named::listed,
-                    cursors::listed,
-                    services.sessions()::all,
-                    services.locks()::list,
-                    services.sequences()::position,
-                    session.transactions().clock().transactionMicros(),
-                    session::searchPath,
-                    session::format);
-        };
+    @Override
+    public void setPipeline(Pipeline pipeline) {
+        forwarder.setPipeline(pipeline);
     }
 
     // For the node, from any thread.
@@ -230,12 +149,12 @@ public final class SqlSession implements Session {
 
     @Override
     public void cancel() {
-        cancels.cancel(false);
+        parts.cancels().cancel(false);
     }
 
     @Override
     public void abandon() {
-        cancels.cancel(true);
+        parts.cancels().cancel(true);
     }
 
     // Preparing.
@@ -426,11 +345,8 @@ public final class SqlSession implements Session {
     @Override
     public <T> T attend(Supplier<T> request) {
         try {
-            Supplier<T> counted = () -> roundTrips.call(request);
-            return memory.statement()
-                    .call(() -> transactions.locks().attend(() -> cancels.attend(counted)));
+            return parts.attend(() -> roundTrips.call(request));
         } finally {
-            memory.endStatements();
             cursors.chargeUnnamed();
         }
     }
@@ -470,30 +386,24 @@ public final class SqlSession implements Session {
         if (session.login().client().isMonitored()) {
             monitor.countError();
         }
+        forwarder.dropAhead();
         transactions.fail();
         endStatements();
     }
 
     private void endStatements() {
-        workspaces.endStatements();
+        parts.workspaces().endStatements();
+        forwarder.endRequest();
         activity.rests(transactions.status());
     }
 
     @Override
     public void close() {
         try {
-            transactions.rollback();
+            parts.close();
         } finally {
-            release(transactions, memory);
-            workspaces.closeAll();
             onClose.run();
         }
-    }
-
-    private static void release(TransactionState transactions, SessionMemory memory) {
-        transactions.locks().close();
-        transactions.channels().close();
-        memory.close();
     }
 
     // What the connection tells its client.
@@ -525,7 +435,7 @@ public final class SqlSession implements Session {
 
     @Override
     public List<Notice> takeNotices() {
-        return notices.take();
+        return parts.notices().take();
     }
 
     @Override

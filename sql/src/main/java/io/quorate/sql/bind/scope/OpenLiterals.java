@@ -22,6 +22,7 @@ public final class OpenLiterals {
     private final @Nullable Hole[] holes;
     private int closings;
     private boolean readsSession;
+    private boolean readsFormat;
     private boolean isAmbiguous;
 
     /// How a literal's value is read from its text.
@@ -56,6 +57,11 @@ public final class OpenLiterals {
     /// by its settings or by the clock: `'today'::date`.
     public boolean readsSession() {
         return readsSession;
+    }
+
+    /// As [#readsSession], but for the names of objects, which the schema and the search path decide.
+    public boolean readsFormat() {
+        return readsFormat;
     }
 
     /// Whether one literal was taken for values of two types.
@@ -113,7 +119,9 @@ public final class OpenLiterals {
 
     /// A string that stays closed is read as a value of a type.
     public void read(SqlType type, Coercion coercion) {
-        readsSession |= coercion.dependsOnSession() && !isPlain(type.kind());
+        boolean depends = coercion.dependsOnSession() && !isPlain(type.kind());
+        readsSession |= depends;
+        readsFormat |= depends && type.kind() != TypeKind.OID;
     }
 
     /// Whether the text of the type's values means the same whatever the settings.

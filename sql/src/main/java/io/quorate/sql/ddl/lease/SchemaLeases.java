@@ -11,6 +11,7 @@ import io.quorate.tso.api.TimestampOracle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class SchemaLeases {
 
     /// By the boot clock, when a timestamp was asked for that is not after the last one seen.
     private volatile long timestampAskedNanos;
+
+    /// The last timestamp that a delegate drew for this node.
+    private final AtomicReference<Timestamp> drawnElsewhere = new AtomicReference<>(Timestamp.ZERO);
 
     private record Renewal(long version, Timestamp until, long askedNanos) {}
 
@@ -133,7 +137,25 @@ public final class SchemaLeases {
             oracle.next();
             timestampAskedNanos = now;
         }
-        return catalog == current && isLeased(catalog);
+        return catalog == current
+                && isLeased(catalog)
+                && !Check.present(drawnElsewhere.get(), "it starts at zero")
+                        .isAfter(newest.until());
+    }
+
+    /// Whether [#isLeasedNow] will not have to ask the oracle after a read that starts now and takes the usual time.
+    public boolean wasConfirmedLately() {
+        return env.clock().bootNanos() - timestampAskedNanos < CONFIRMED_NANOS / 2;
+    }
+
+    /// Spares [#isLeasedNow] its question.
+    ///
+    /// @param askedNanos by the boot clock, before another node drew the timestamp
+    public void confirmWith(Timestamp drawn, long askedNanos) {
+        drawnElsewhere.accumulateAndGet(drawn, Timestamp::max);
+        if (askedNanos - timestampAskedNanos > 0) {
+            timestampAskedNanos = askedNanos;
+        }
     }
 
     /// The last timestamp at which a transaction with this pin may commit; zero if no lease covers it.

@@ -50,7 +50,9 @@ public final class DeadStorages implements Graveyard {
             Set<ByteSlice> unknown = prefixes(transaction);
             permanent.retainAll(unknown);
             for (TableDescriptor table : schemas.store().load(transaction).tables()) {
-                for (ByteSlice prefix : Keys.prefixesOf(table)) {
+                List<ByteSlice> prefixes = new ArrayList<>(Keys.prefixesOf(table));
+                prefixes.add(Keys.receiptsOf(table));
+                for (ByteSlice prefix : prefixes) {
                     permanent.add(prefix);
                     unknown.remove(prefix);
                 }

@@ -100,6 +100,11 @@ public final class DeferredChecks {
         return pending.isEmpty();
     }
 
+    /// Whether no check is pending and SET CONSTRAINTS has changed nothing.
+    public boolean isInitial() {
+        return pending.isEmpty() && allDeferred == null && deferred.isEmpty();
+    }
+
     /// Whether checks are pending for rows of a table.
     public boolean concerns(long tableOid) {
         return pending.stream().anyMatch(check -> check.table().rows().table().oid() == tableOid);

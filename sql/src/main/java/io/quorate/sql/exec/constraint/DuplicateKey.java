@@ -30,6 +30,21 @@ public record DuplicateKey(
         return error(table, index, row, format, schema);
     }
 
+    /// For an index whose entries do not tell the values of its columns.
+    @SuppressWarnings("ArrayRecordComponent") // Two are equal only if they share the row.
+    public record OfColumns(
+            TableDescriptor table,
+            IndexDescriptor index,
+            @Nullable Object[] row,
+            SessionFormat format,
+            Schema schema)
+            implements DuplicateError {
+        @Override
+        public QuorateException of(ByteSlice key, ByteSlice value) {
+            return error(table, index, row, format, schema);
+        }
+    }
+
     public static QuorateException error(
             TableDescriptor table,
             IndexDescriptor index,

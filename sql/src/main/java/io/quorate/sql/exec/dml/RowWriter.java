@@ -316,9 +316,7 @@ final class RowWriter {
         if (index.equals(table.primary()) || rows.tellsColumnsOf(index)) {
             return new DuplicateKey(rows, index, format, schema);
         }
-        @Nullable Object[] told = rows.columnsOf(index, row);
-        TableDescriptor ofRow = table;
-        return (_, _) -> DuplicateKey.error(ofRow, index, told, format, schema);
+        return new DuplicateKey.OfColumns(table, index, rows.columnsOf(index, row), format, schema);
     }
 
     private String failingRow(@Nullable Object[] row) {

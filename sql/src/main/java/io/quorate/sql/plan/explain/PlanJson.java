@@ -17,20 +17,25 @@ public final class PlanJson {
     private final PlanPrinter.Style style;
     private final @Nullable Meter meter;
 
+    private record Written(String json) {}
+
     private PlanJson(PlanPrinter.Style style, @Nullable Meter meter) {
         this.style = style;
         this.meter = meter;
     }
 
-    /// @param summary what else is to be said of the whole statement, texts and figures by their names
-    public static String of(
-            PhysicalPlan plan,
-            PlanPrinter.Style style,
-            @Nullable Meter meter,
-            Map<String, Object> summary) {
+    /// The object of the plan's root, for [#document].
+    public static String steps(PhysicalPlan plan, PlanPrinter.Style style, @Nullable Meter meter) {
         PlanStep root = Explainer.explain(plan.root(), style.verbose());
+        StringBuilder out = new StringBuilder();
+        write(new PlanJson(style, meter).step(root, ""), 2, out);
+        return out.toString();
+    }
+
+    /// @param summary what else is to be said of the whole statement, texts and figures by their names
+    public static String document(String steps, Map<String, Object> summary) {
         Map<String, Object> whole = new LinkedHashMap<>();
-        whole.put("Plan", new PlanJson(style, meter).step(root, ""));
+        whole.put("Plan", new Written(steps));
         whole.putAll(summary);
         StringBuilder out = new StringBuilder();
         write(List.of(whole), 0, out);
@@ -128,6 +133,7 @@ public final class PlanJson {
     private static void write(Object value, int depth, StringBuilder out) {
         switch (value) {
             case String text -> JsonFormat.quote(text, out);
+            case Written(String json) -> out.append(json);
             case Double number -> out.append(String.format(Locale.ROOT, "%.3f", number));
             case Map<?, ?> object -> {
                 List<Runnable> members = new ArrayList<>();

@@ -25,6 +25,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementResult;
@@ -126,7 +127,7 @@ public final class CopyStatements {
         // It must not commit before its rows are sent, which may fail.
         boolean _ = transactions.takeStandsAlone();
         HeldRows rows = parent.workspace().holdRows();
-        try (StatementResult result = runner.run(statement, false)) {
+        try (StatementResult result = runner.run(statement, false, Forwarding.NONE)) {
             result.fetch(0, rows::add);
         }
         return rows.read();

@@ -26,24 +26,38 @@ public final class PlanLocks {
 
     private record Followed(long key, boolean isDelete) {}
 
-    private PlanLocks(SessionLocks locks) {
+    private final boolean mayWait;
+    private boolean isRefused;
+
+    private PlanLocks(SessionLocks locks, boolean mayWait) {
         this.locks = locks;
+        this.mayWait = mayWait;
     }
 
     /// Takes them, before the statement's snapshot. False if it may have waited, so that the plan may be outdated.
     public static boolean take(PhysicalPlan plan, SessionLocks locks) {
         long waits = locks.waits();
-        PlanLocks taking = new PlanLocks(locks);
-        taking.changes(plan.root());
+        new PlanLocks(locks, true).takeAll(plan);
+        return locks.waits() == waits;
+    }
+
+    /// Takes them unless that means waiting for another session. After false the caller releases those that were taken.
+    public static boolean tryTake(PhysicalPlan plan, SessionLocks locks) {
+        PlanLocks taking = new PlanLocks(locks, false);
+        taking.takeAll(plan);
+        return !taking.isRefused;
+    }
+
+    private void takeAll(PhysicalPlan plan) {
+        changes(plan.root());
         for (TableDescriptor table : plan.access().locked()) {
-            taking.lock(table, TableLockMode.ROW_SHARE);
+            lock(table, TableLockMode.ROW_SHARE);
         }
         for (TableDescriptor table : plan.access().scanned()) {
-            if (!has(taking.written, table) && !has(plan.access().locked(), table)) {
-                taking.lock(table, TableLockMode.READ);
+            if (!has(written, table) && !has(plan.access().locked(), table)) {
+                lock(table, TableLockMode.READ);
             }
         }
-        return locks.waits() == waits;
     }
 
     private void changes(PlanNode node) {
@@ -126,7 +140,12 @@ public final class PlanLocks {
     }
 
     private void lock(TableDescriptor table, TableLockMode mode) {
-        locks.lock(LockTag.relation(table.oid()), mode, SessionLocks.Scope.TRANSACTION);
+        LockTag tag = LockTag.relation(table.oid());
+        if (mayWait) {
+            locks.lock(tag, mode, SessionLocks.Scope.TRANSACTION);
+        } else if (!isRefused) {
+            isRefused = !locks.tryLock(tag, mode, SessionLocks.Scope.TRANSACTION);
+        }
     }
 
     /// @param changed null for all columns

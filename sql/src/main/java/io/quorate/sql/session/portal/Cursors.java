@@ -148,6 +148,11 @@ public final class Cursors implements PortalOwner, TransactionListener {
         return listed;
     }
 
+    /// Whether no portal or cursor is open besides the one that runs.
+    public boolean hasAtMostOne() {
+        return open.size() <= 1;
+    }
+
     public void closeAll() {
         closeIf(_ -> true);
     }

@@ -5,11 +5,14 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.ResultColumn;
 import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.ForwardedResult;
+import io.quorate.sql.session.runner.Forwarding;
 import io.quorate.sql.session.runner.RowStatement;
 import io.quorate.sql.session.runner.StatementResult;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.state.Activity;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The portal of a statement that reads or changes rows. It runs at its first execution.
@@ -18,6 +21,9 @@ public final class RowPortal implements QueryPortal {
     private final Activity activity;
     private final StatementHandle handle;
     private final RowStatement statement;
+
+    /// By the most rows that the client fetches at first.
+    private final IntFunction<Forwarding> forwarding;
 
     /// Null before it runs and after it is closed.
     private @Nullable StatementResult result;
@@ -31,7 +37,9 @@ public final class RowPortal implements QueryPortal {
             StatementRunner runner,
             Activity activity,
             StatementHandle handle,
-            RowStatement statement) {
+            RowStatement statement,
+            IntFunction<Forwarding> forwarding) {
+        this.forwarding = forwarding;
         this.runner = runner;
         this.activity = activity;
         this.handle = handle;
@@ -54,7 +62,7 @@ public final class RowPortal implements QueryPortal {
         boolean succeeded = false;
         try {
             if (!isBegun) {
-                begin(rowsMax > 0);
+                begin(rowsMax > 0, forwarding.apply(Math.max(0, rowsMax)));
             }
             isDone =
                     isDone
@@ -79,7 +87,7 @@ public final class RowPortal implements QueryPortal {
     @Override
     public void declare() {
         activity.runs(handle.text());
-        begin(true);
+        begin(true, Forwarding.NONE);
     }
 
     @Override
@@ -105,8 +113,13 @@ public final class RowPortal implements QueryPortal {
         return Check.present(statement.lastPlan(), "it has been planned");
     }
 
-    private void begin(boolean inParts) {
-        StatementResult begun = runner.run(statement, inParts);
+    /// Null if it ran on this node, or is closed.
+    public @Nullable ForwardedResult forwarded() {
+        return result instanceof ForwardedResult forwarded ? forwarded : null;
+    }
+
+    private void begin(boolean inParts, Forwarding elsewhere) {
+        StatementResult begun = runner.run(statement, inParts, elsewhere);
         result = begun;
         affectedRows = begun.affectedRows();
         isBegun = true;

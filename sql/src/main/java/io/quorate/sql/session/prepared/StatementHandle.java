@@ -49,6 +49,9 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     /// Whether it belongs to another statement, and nobody has its columns before it runs.
     private boolean isInner;
 
+    /// Null if that is `text`.
+    private @Nullable String source;
+
     private boolean hasPlan;
     private boolean writes;
     private long treeBytes;
@@ -264,6 +267,17 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return text;
     }
 
+    /// For a statement inside another, whose text is not its own.
+    public StatementHandle withSource(String sql) {
+        source = sql;
+        return this;
+    }
+
+    /// The SQL from which another node can prepare it: its own, or a PREPARE.
+    public String source() {
+        return source == null ? text : source;
+    }
+
     /// As `pg_stat_statements` shows it.
     public long queryId() {
         if (queryId == 0 && known != null) {
@@ -345,7 +359,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     }
 
     /// Whether another plan's columns are what clients were told of.
-    boolean hasColumns(List<OutputColumn> others) {
+    public boolean hasColumns(List<OutputColumn> others) {
         if (others.size() != columns.size()) {
             return false;
         }

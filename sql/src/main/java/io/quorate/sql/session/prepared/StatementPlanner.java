@@ -142,6 +142,11 @@ public final class StatementPlanner {
         return plan;
     }
 
+    /// As [#genericPlanOf], but null where that would plan again.
+    public @Nullable CompiledPlan validPlanOf(StatementHandle handle, Schema schema) {
+        return handle.planFor(schema, session.searchPath());
+    }
+
     /// A plan to run now, if the session's role may.
     public CompiledPlan plan(
             Statement statement, Schema schema, List<@Nullable SqlType> declaredTypes) {
@@ -189,13 +194,18 @@ public final class StatementPlanner {
             OpenLiterals literals) {
         Recorded<Binder.Bound> recorded = bind(statement, schema, declaredTypes, literals);
         Binder.Bound bound = recorded.result();
-        return planning(
-                statement,
-                () ->
-                        new CompiledPlan(
-                                planner().plan(bound.statement()),
-                                bound.privileges(),
-                                recorded.reads()));
+        CompiledPlan plan =
+                planning(
+                        statement,
+                        () ->
+                                new CompiledPlan(
+                                        planner().plan(bound.statement()),
+                                        bound.privileges(),
+                                        recorded.reads()));
+        if (literals.readsFormat()) {
+            plan.forwardability().requireFormat(session.format());
+        }
+        return plan;
     }
 
     private Recorded<Binder.Bound> bind(

@@ -41,6 +41,12 @@ public final class RowStatement {
         return chosen;
     }
 
+    /// For a statement that ran on another node.
+    void ranBy(CompiledPlan generic) {
+        plan = generic;
+        plannedFor = null;
+    }
+
     /// Null before it is planned.
     public @Nullable CompiledPlan lastPlan() {
         return plan;

@@ -8,16 +8,22 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
 import io.quorate.sql.sequence.SequenceCache;
+import io.quorate.sql.sequence.SequenceCache.Values;
 import io.quorate.sql.sequence.Sequences;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
 import io.quorate.txn.api.Transaction;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The sequence functions of a session, with the values that it drew last.
 public final class SessionSequences {
+    /// A session with more values of `currval` forwards only the last.
+    private static final int FORWARDED_MAX = 32;
+
     private final Sequences sequences;
     private final SessionScope session;
     private final SequenceCache cache;
@@ -31,6 +37,12 @@ public final class SessionSequences {
 
     private SqlType expectedType = SqlType.INT8;
 
+    /// The values that `nextval` has returned since [#startJournal]; null before.
+    private @Nullable List<Values> journal;
+
+    /// False in a sibling leaf, whose values would be out of order.
+    private boolean mayDraw = true;
+
     public SessionSequences(Sequences sequences, SessionScope session) {
         this.sequences = sequences;
         this.session = session;
@@ -43,6 +55,102 @@ public final class SessionSequences {
         cache.clear();
         lastOid = 0;
     }
+
+    // Forwarding.
+
+    public SequenceState state(Schema schema) {
+        List<Values> drawn = cache.values(schema);
+        if (currentValues.isEmpty() && drawn.isEmpty()) {
+            return SequenceState.NONE;
+        }
+        Map<Long, Long> current = new TreeMap<>(currentValues);
+        if (current.size() > FORWARDED_MAX) {
+            current.keySet().removeIf(oid -> oid != lastOid);
+        }
+        return new SequenceState(current, lastOid, drawn);
+    }
+
+    /// Takes over the state of the other end.
+    public void continueFrom(SequenceState state, Schema schema) {
+        noteCurrent(state);
+        cache.clear();
+        cache.putBack(state.drawn(), schema);
+    }
+
+    /// Takes over the values of `currval` and `lastval` alone.
+    public void noteCurrent(SequenceState state) {
+        currentValues.putAll(state.current());
+        lastOid = state.lastOid() == 0 ? lastOid : state.lastOid();
+    }
+
+    public void setMayDraw(boolean allowed) {
+        mayDraw = allowed;
+    }
+
+    public void startJournal() {
+        journal = new ArrayList<>(1);
+    }
+
+    /// Empty without [#startJournal].
+    public List<Values> endJournal() {
+        List<Values> entries = journal;
+        journal = null;
+        return entries == null ? List.of() : entries;
+    }
+
+    /// Draws values for each of several statements, as many as an earlier run of the same plan used. Stops early at the
+    /// end of a sequence, whose error is left to the statement that meets it.
+    public List<List<Values>> drawAhead(List<Values> used, int statements, Schema schema) {
+        List<List<Values>> all = new ArrayList<>();
+        for (int left = statements; left > 0; left--) {
+            List<Values> drawn = new ArrayList<>();
+            for (Values values : used) {
+                SequenceDescriptor sequence = find(schema, values.oid());
+                long share =
+                        used.stream()
+                                .filter(other -> other.oid() == values.oid())
+                                .mapToLong(Values::count)
+                                .sum();
+                for (long i = 0; i < values.count(); i++) {
+                    try {
+                        append(drawn, sequence, cache.next(sequence, (int) (share * left - i)));
+                    } catch (QuorateException error) {
+                        cache.putBack(drawn, schema);
+                        if (error.code() != ErrorCode.SEQUENCE_LIMIT_EXCEEDED) {
+                            throw error;
+                        }
+                        return all;
+                    }
+                }
+            }
+            all.add(drawn);
+        }
+        return all;
+    }
+
+    /// Values that no statement has used are used next.
+    public void putBack(List<Values> values, Schema schema) {
+        cache.putBack(values, schema);
+    }
+
+    /// At the end of a request.
+    public void dropUnused() {
+        journal = null;
+        cache.dropUncached();
+    }
+
+    private static void append(List<Values> values, SequenceDescriptor sequence, long value) {
+        Values last = values.isEmpty() ? null : values.getLast();
+        if (last != null
+                && last.oid() == sequence.oid()
+                && last.first() + last.count() * sequence.increment() == value) {
+            values.set(values.size() - 1, new Values(last.oid(), last.first(), last.count() + 1));
+        } else {
+            values.add(new Values(sequence.oid(), value, 1));
+        }
+    }
+
+    // The functions.
 
     void expect(int count, SqlType type) {
         expectedValues = count;
@@ -58,6 +166,9 @@ public final class SessionSequences {
     long nextIdentity(Schema schema, long oid, Transaction transaction) {
         SequenceDescriptor sequence = find(schema, oid);
         requireWritable("nextval()", sequence);
+        if (!mayDraw && !cache.has(sequence)) {
+            throw new QuorateException(ErrorCode.SERIALIZATION_FAILURE, "no value was drawn ahead");
+        }
         // A cast that fails would leave values drawn and unused.
         long value =
                 cache.next(
@@ -65,6 +176,9 @@ public final class SessionSequences {
                         expectedValues > 1 && fits(sequence, expectedType) ? expectedValues : 1);
         expectedValues = Math.max(0, expectedValues - 1);
         transaction.dependOn(sequences.loggedAt());
+        if (journal != null) {
+            append(journal, sequence, value);
+        }
         currentValues.put(oid, value);
         lastOid = oid;
         return value;

@@ -34,6 +34,13 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
         return session().transactions();
     }
 
+    /// For what only the client's own session knows or may do.
+    private void requireGateway() {
+        if (transactions().isDelegate()) {
+            throw GatewayOnly.error();
+        }
+    }
+
     @Override
     public long transactionMicros() {
         return transactions().clock().transactionMicros();
@@ -51,11 +58,13 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public @Nullable Long transactionId(boolean onlyWriting) {
+        requireGateway();
         return onlyWriting && !transaction.hasWrites() ? null : (Long) transaction.start().value();
     }
 
     @Override
     public void sleep(long micros) {
+        requireGateway();
         Cancellation.sleep(functions.env(), Math.clamp(micros, 0, SLEEP_MICROS_MAX) * 1000);
         Cancellation.check();
     }
@@ -72,11 +81,15 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public @Nullable String setting(String name) {
+        if (!Settings.isCustom(name)) {
+            requireGateway();
+        }
         return session().settings().get(name);
     }
 
     @Override
     public void changeSetting(String name, @Nullable String value, boolean local) {
+        requireGateway();
         session().settings().set(name, value, local, Settings.Phase.AFTER_FIRST_QUERY);
     }
 
@@ -92,6 +105,7 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public String sessionUser() {
+        requireGateway();
         return session().roles().sessionUserName();
     }
 
@@ -115,31 +129,37 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public int backendPid() {
+        requireGateway();
         return session().login().processId();
     }
 
     @Override
     public void sendNotification(String channel, String payload) {
+        requireGateway();
         transactions().channels().send(channel, payload);
     }
 
     @Override
     public List<String> listeningChannels() {
+        requireGateway();
         return transactions().channels().listening();
     }
 
     @Override
     public boolean cancelSession(int processId) {
+        requireGateway();
         return functions.signals().cancel(processId);
     }
 
     @Override
     public boolean endSession(int processId, long timeoutMillis) {
+        requireGateway();
         return functions.signals().terminate(processId, timeoutMillis);
     }
 
     @Override
     public LockCalls locks() {
+        requireGateway();
         return new AdvisoryLocks(
                 functions.locks(),
                 transactions().locks(),
@@ -183,6 +203,7 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public void setSequenceValue(long sequenceOid, long value, boolean called) {
+        requireGateway();
         functions.sequences().set(schema, sequenceOid, value, called);
     }
 
@@ -193,6 +214,7 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public @Nullable Object describe(String function, @Nullable Object[] arguments) {
+        requireGateway();
         if (function.equals("pg_sequence_last_value") && arguments[0] instanceof Long oid) {
             return functions.sequences().lastOfAnySession(schema, oid);
         }

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a statement that has begun, and what it holds for them.
-public sealed interface StatementResult extends AutoCloseable {
+public sealed interface StatementResult extends AutoCloseable
+        permits StatementResult.Query, StatementResult.Change, ForwardedResult {
     /// Hands rows to the sink, all if `rowsMax` is 0. False if it has found that there are no more.
     boolean fetch(int rowsMax, RowSink sink);
 

@@ -67,17 +67,23 @@ public final class StatementRunner {
     /// Begins a query, or carries a change out.
     ///
     /// @param inParts whether other statements may run before the last row is fetched
-    public StatementResult run(RowStatement statement, boolean inParts) {
+    public StatementResult run(RowStatement statement, boolean inParts, Forwarding forwarding) {
         Cancellation.check();
         transactions.requireUsable();
         transactions.locks().beginStatement();
         boolean standsAlone = transactions.takeStandsAlone();
         transactions.refreshSchema();
+        transactions.clock().beginStatement();
+        ForwardedResult forwarded = forwarding.run(transactions.schema(), standsAlone);
+        if (forwarded != null) {
+            statement.ranBy(forwarded.plan());
+            changedTables = forwarded.plan().physical().changedTables();
+            return forwarded;
+        }
         Schema schema = transactions.schema();
         CompiledPlan plan = statement.planFor(schema);
         PhysicalPlan physical = plan.physical();
         transactions.requireWritable(physical, physical.kind().name());
-        transactions.clock().beginStatement();
         if (!physical.writes() && (standsAlone || transactions.isReadOnly())) {
             transactions.beginStaleIfAllowed(schema);
         }

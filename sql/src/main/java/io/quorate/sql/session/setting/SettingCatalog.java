@@ -90,6 +90,7 @@ final class SettingCatalog {
                 oneOf("auto", "force_generic_plan", "force_custom_plan"));
         applied("read_consistency", "leader", oneOf("leader", "follower", "stale"));
         applied("search_path", "\"$user\", public", TEXT);
+        applied("statement_forwarding", "on", bool());
         applied("statement_timeout", "0", TIMEOUT);
         applied("TimeZone", "UTC", input -> Zones.setting(input.value()));
         applied("transaction_deferrable", "off", bool());

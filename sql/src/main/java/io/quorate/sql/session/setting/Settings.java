@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -26,6 +28,18 @@ public final class Settings {
     /// Settings that last one transaction. Each starts from the setting with the prefix `default_`.
     public static final List<String> TRANSACTION_MODES =
             List.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
+
+    /// Settings that concern the connection or its waits. A delegate has values of its own.
+    private static final Set<String> OF_GATEWAY =
+            Set.of(
+                    "application_name",
+                    "client_min_messages",
+                    "idle_in_transaction_session_timeout",
+                    "idle_session_timeout",
+                    "lock_timeout",
+                    "statement_timeout",
+                    SessionRoles.ROLE,
+                    SessionRoles.USER);
 
     private static final Pattern NAME_PART =
             Pattern.compile("[A-Za-z_\\P{ASCII}][\\w$\\P{ASCII}]*");
@@ -58,6 +72,7 @@ public final class Settings {
     // Caches; null after a change.
     private @Nullable Map<String, String> reported;
     private @Nullable StatementSettings forStatements;
+    private @Nullable SortedMap<String, String> forDelegate;
 
     /// How far the transaction has come, which decides whether its modes may still change.
     public enum Phase {
@@ -225,6 +240,34 @@ public final class Settings {
         return forStatements;
     }
 
+    /// Whether the name is that of an application's own setting.
+    public static boolean isCustom(String name) {
+        return name.indexOf('.') > 0;
+    }
+
+    /// The start-up parameters of a session on another node that runs statements as this one does now. The same map until
+    /// something changes.
+    public SortedMap<String, String> forDelegate() {
+        if (forDelegate == null) {
+            SortedMap<String, String> changed = new TreeMap<>();
+            values.forEach((key, value) -> {
+                SettingDefinition definition = definitions.get(key);
+                if (definition == null
+                        || (definition.effect() == Effect.APPLIED
+                                && !value.equals(definition.defaultValue())
+                                && !OF_GATEWAY.contains(key))) {
+                    changed.put(key, value);
+                }
+            });
+            for (String mode : TRANSACTION_MODES) {
+                String value = changed.remove(mode);
+                changed.compute("default_" + mode, (_, _) -> value);
+            }
+            forDelegate = Collections.unmodifiableSortedMap(changed);
+        }
+        return forDelegate;
+    }
+
     /// Passes a notice on if `client_min_messages` lets it through. INFO always passes.
     public void send(Notice notice) {
         List<String> levels = SettingCatalog.MESSAGE_LEVELS;
@@ -270,7 +313,7 @@ public final class Settings {
         if (definition != null) {
             return definition;
         }
-        if (name.indexOf('.') <= 0) {
+        if (!isCustom(name)) {
             throw unknown(name);
         }
         if (!Arrays.stream(name.split("\\.", -1)).allMatch(NAME_PART.asMatchPredicate())) {
@@ -347,6 +390,7 @@ public final class Settings {
         if (!value.equals(before)) {
             version++;
             forStatements = null;
+            forDelegate = null;
             reported = null;
         }
     }

@@ -18,7 +18,8 @@ public record StatementSettings(
         Isolation isolation,
         boolean isReadOnly,
         ReadConsistency readConsistency,
-        long stalenessMillisMax) {
+        long stalenessMillisMax,
+        boolean forwards) {
     /// Which replicas answer reads, and how fresh.
     public enum ReadConsistency {
         LEADER,
@@ -49,7 +50,8 @@ public record StatementSettings(
                 },
                 value.apply("transaction_read_only").equals("on"),
                 ReadConsistency.valueOf(value.apply("read_consistency").toUpperCase(Locale.ROOT)),
-                SettingCatalog.STALENESS.amount(value.apply("max_staleness")));
+                SettingCatalog.STALENESS.amount(value.apply("max_staleness")),
+                value.apply("statement_forwarding").equals("on"));
     }
 
     private static long millis(String timeout) {

@@ -129,6 +129,18 @@ public final class SchemaGuard {
                 && !(isFirstTry && isOutdated(bound));
     }
 
+    /// Pins the tables of a statement that is about to be forwarded; its delegate checks the plan at the snapshot. False if
+    /// they are being changed.
+    public boolean admitForwarded(Schema bound, PhysicalPlan plan) {
+        if (pin != null) {
+            pin.requireValidIn(bound.catalog(), _ -> false);
+        }
+        List<TableDescriptor> written = shared(bound, lockedBy(plan));
+        noteReads(bound, plan.access().scanned());
+        noteReads(bound, written);
+        return pinAll(written);
+    }
+
     private boolean isOutdated(Schema bound) {
         return !changesSchema() && bound.catalog().version() < catalog().version();
     }

@@ -1,6 +1,7 @@
 package io.quorate.sql.session.transaction;
 
 import io.quorate.common.env.Clock;
+import org.jspecify.annotations.Nullable;
 
 /// The times that SQL functions show, in microseconds since 2000-01-01 UTC.
 public final class SessionClock {
@@ -15,12 +16,19 @@ public final class SessionClock {
     private boolean isFirstStatement;
     private long statementMicros;
 
+    /// When a forwarded statement arrived, by the monotonic clock; null in a client's session.
+    private volatile @Nullable Long arrivedNanos;
+
     public SessionClock(Clock clock) {
         this.clock = clock;
     }
 
     /// For any thread.
     public long nowMicros() {
+        Long arrived = arrivedNanos;
+        if (arrived != null) {
+            return statementMicros + (clock.nanos() - arrived) / 1_000_000 * MICROS_PER_MILLI;
+        }
         return (clock.wallMillis() - EPOCH_MILLIS) * MICROS_PER_MILLI;
     }
 
@@ -40,9 +48,20 @@ public final class SessionClock {
 
     /// For a statement of the client. The first begins at the same time as its transaction.
     public void beginStatement() {
+        if (arrivedNanos != null) {
+            return;
+        }
         long begun = transactionMicros();
         statementMicros = isFirstStatement ? begun : nowMicros();
         isFirstStatement = false;
+    }
+
+    /// Goes on from the times of a gateway, so that its session sees one clock.
+    public void follow(long gatewayTransactionMicros, long gatewayStatementMicros) {
+        hasTransactionTime = true;
+        transactionMicros = gatewayTransactionMicros;
+        statementMicros = gatewayStatementMicros;
+        arrivedNanos = clock.nanos();
     }
 
     void endTransaction() {

@@ -84,6 +84,9 @@ public final class TransactionState {
 
     private boolean isSyncExpected;
 
+    /// Begins the transactions of a delegate; null in a client's session.
+    private @Nullable Function<TransactionOptions, Transaction> delegated;
+
     private enum Block {
         NONE,
         IMPLICIT,
@@ -447,10 +450,12 @@ public final class TransactionState {
 
     private Transaction open() {
         applyLockTimeout();
-        Transaction open = transaction;
-        return open != null
-                ? open
-                : allowFollowerReads(adopt(manager.begin(options(false, lockMode()))));
+        if (transaction != null) {
+            return transaction;
+        }
+        TransactionOptions options = options(false, lockMode());
+        return allowFollowerReads(
+                adopt(delegated == null ? manager.begin(options) : delegated.apply(options)));
     }
 
     private Transaction adopt(Transaction begun) {
@@ -506,6 +511,47 @@ public final class TransactionState {
         }
     }
 
+    // Forwarding.
+
+    /// Whether a delegate could stand in for the session: it sees the same schema and rows, and needs no lock that
+    /// conflicts with the session's.
+    public boolean mayForward(Schema bound) {
+        Catalog now = schemas.catalog();
+        return settings.forStatements().readConsistency() == ReadConsistency.LEADER
+                && snapshot == Snapshot.CURRENT
+                && !changesSchema()
+                && bound == now.schema(bound.databaseOid())
+                && schemas.leases().isLeased(now)
+                && !schemas.mayHaveBlockedTables(now)
+                && locks.holdsOnlyWeakTableLocks();
+    }
+
+    /// The root of forwarded statements. It draws no timestamp.
+    public Transaction forLeaves(Schema bound) {
+        Transaction open = open();
+        if (isUnused && !guard.isFixed()) {
+            fixSchema(bound);
+        }
+        return open;
+    }
+
+    /// The transaction has adopted a leaf, which has checked the schema at its snapshot.
+    public void adoptedLeaf(Schema bound) {
+        isUnused = false;
+        if (guard.isFixed()) {
+            guard.fixConfirmed(bound.catalog());
+        }
+    }
+
+    /// Makes this the state of a delegate, whose next transaction comes from `source`.
+    public void delegateTo(Function<TransactionOptions, Transaction> source) {
+        delegated = source;
+    }
+
+    public boolean isDelegate() {
+        return delegated != null;
+    }
+
     // The snapshot.
 
     /// Null while there is none.
@@ -525,7 +571,8 @@ public final class TransactionState {
     /// Whether a statement that reads one row may read its newest version, instead of a snapshot's.
     public boolean mayReadNewest() {
         return isolation() == Isolation.READ_COMMITTED
-                && settings.forStatements().readConsistency() == ReadConsistency.LEADER;
+                && settings.forStatements().readConsistency() == ReadConsistency.LEADER
+                && !isDelegate();
     }
 
     public long readLagNanos() {
@@ -738,5 +785,14 @@ public final class TransactionState {
     /// Numbers the rows of tables without a primary key.
     public int nextHiddenRow() {
         return hiddenRows++;
+    }
+
+    /// The next number of [#nextHiddenRow].
+    public int hiddenRows() {
+        return hiddenRows;
+    }
+
+    public void skipHiddenRowsTo(int next) {
+        hiddenRows = Math.max(hiddenRows, next);
     }
 }

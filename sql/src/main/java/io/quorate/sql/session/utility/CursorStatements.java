@@ -54,7 +54,7 @@ final class CursorStatements {
         StatementHandle statement =
                 portals.planner().prepare(text, declare.query(), new ArrayList<>(types)).asInner();
         memory.shareTree(statement);
-        RowPortal query = portals.open(statement, values, null);
+        RowPortal query = portals.open(statement, values);
         boolean scrollable = !Boolean.FALSE.equals(declare.scroll());
         DeclaredCursor cursor = new DeclaredCursor(cursors, name, statement, query, scrollable);
         try {

@@ -1,6 +1,5 @@
 package io.quorate.sql.session.utility;
 
-import io.quorate.common.check.Check;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.RoundTrips;
@@ -13,12 +12,14 @@ import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanJson;
 import io.quorate.sql.plan.explain.PlanPrinter;
+import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.portal.RowPortal;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
+import io.quorate.sql.session.runner.ForwardedResult;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.type.SqlType;
@@ -147,13 +148,15 @@ final class Explanations {
                         ? handle(explain, options)
                         : portals.planner()
                                 .prepare("", explain.statement(), new ArrayList<>(types))
+                                .withSource(explain.sent())
                                 .asInner();
         @Nullable Object[] values =
                 explain.statement() instanceof UtilityStatement.Execute execute
                         ? prepared.valuesOf(execute, handle, context)
                         : types.isEmpty() ? handle.literals() : parameters;
         Meter meter = options.measures() ? new Meter(clock) : null;
-        RowPortal portal = portals.open(handle, values, meter);
+        PlanReport.Format format = new PlanReport.Format(options.style(), options.json());
+        RowPortal portal = portals.openExplained(handle, values, meter, format);
         CompiledPlan plan = portal.statement().planFor(session.schema());
         long planned = clock.getAsLong();
         Map<String, Object> summary = new LinkedHashMap<>();
@@ -161,23 +164,32 @@ final class Explanations {
             summary.put("Plan Source", source(handle, plan));
         }
         summary.put("Planning Time", (planned - start) / 1e6);
+        PlanReport report;
         if (options.measures()) {
             long roundTripsBefore = RoundTrips.soFar();
+            ForwardedResult forwarded;
             try (portal) {
                 portal.execute(
                         0,
                         row -> {
                             // Only how they came about is asked for.
                         });
+                forwarded = portal.forwarded();
             }
+            double executionMillis = (clock.getAsLong() - planned) / 1e6;
             plan = portal.plan();
-            Meter measured = Check.present(meter, "ANALYZE has a meter");
+            report =
+                    forwarded == null
+                            ? PlanReport.of(plan.physical(), format, meter)
+                            : forwarded.report();
             summary.put(
-                    measured.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
-                    measured.keysRead());
+                    report.hasStages() ? "Keys Read Outside Stages" : "Keys Read",
+                    report.keysRead());
             summary.put("Round Trips", RoundTrips.soFar() - roundTripsBefore);
-            summary.put("Node", (long) node.value());
-            summary.put("Execution Time", (clock.getAsLong() - planned) / 1e6);
+            summary.put("Node", (long) (forwarded == null ? node : forwarded.node()).value());
+            summary.put("Execution Time", executionMillis);
+        } else {
+            report = PlanReport.of(plan.physical(), format, null);
         }
         if (!options.sums()) {
             summary.clear();
@@ -187,10 +199,9 @@ final class Explanations {
         }
         List<@Nullable Object[]> rows = new ArrayList<>();
         if (options.json()) {
-            rows.add(new Object[] {PlanJson.of(plan.physical(), options.style(), meter, summary)});
+            rows.add(new Object[] {PlanJson.document(report.steps().getFirst(), summary)});
         } else {
-            PlanPrinter.text(plan.physical(), options.style(), meter)
-                    .forEach(line -> rows.add(new Object[] {line}));
+            report.steps().forEach(line -> rows.add(new Object[] {line}));
             summary.forEach((name, value) -> rows.add(new Object[] {name + ": " + text(value)}));
         }
         return new UtilityResult.Rows(rows, "EXPLAIN");
@@ -211,7 +222,9 @@ final class Explanations {
                         ? cachedPlans.find(explain.sent(), CachedPlans.UNDECLARED)
                         : null;
         return (known == null
-                        ? portals.planner().prepare("", explain.statement(), List.of())
+                        ? portals.planner()
+                                .prepare("", explain.statement(), List.of())
+                                .withSource(explain.sent())
                         : known)
                 .asInner();
     }

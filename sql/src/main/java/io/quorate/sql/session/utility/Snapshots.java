@@ -97,7 +97,7 @@ final class Snapshots {
         StatementHandle query =
                 portals.planner()
                         .prepare(handle.text(), asOf.query(), new ArrayList<>(handle.parameters()));
-        return new UtilityResult.Delegated(new PastPortal(portals.open(query, values, null)));
+        return new UtilityResult.Delegated(new PastPortal(portals.open(query, values)));
     }
 
     private void beginAsOf(SystemTime time) {

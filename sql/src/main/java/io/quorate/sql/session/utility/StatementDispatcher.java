@@ -128,7 +128,7 @@ public final class StatementDispatcher {
             return new EmptyPortal();
         }
         return handle.hasPlan()
-                ? portals.open(handle, values, null)
+                ? portals.openForwardable(handle, values)
                 : new UtilityPortal(handle, () -> run(handle, values));
     }
 
@@ -227,7 +227,9 @@ public final class StatementDispatcher {
                         prepared.prepare(
                                 prepare,
                                 handle.text(),
-                                name -> prepare(name, prepare.statement(), types)));
+                                name ->
+                                        prepare(name, prepare.statement(), types)
+                                                .withSource(handle.text())));
             }
             case UtilityStatement.Execute execute -> {
                 StatementHandle target = prepared.statementOf(execute);

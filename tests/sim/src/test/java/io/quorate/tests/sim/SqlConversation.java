@@ -6,16 +6,22 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.api.CopyInSink;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session;
+import io.quorate.sql.internal.pipeline.Pipeline;
+import io.quorate.sql.internal.pipeline.PipelinedSession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Statements in a session of their own, as the wire protocol would carry them out.
 public final class SqlConversation implements AutoCloseable {
     private final Session session;
+    private List<String> following = List.of();
 
     SqlConversation(Session session) {
         this.session = session;
+        ((PipelinedSession) session)
+                .setPipeline(_ -> following.stream().map(Pipeline.Upcoming::of).iterator());
     }
 
     /// Carries out one statement and returns its rows; after an error the session is at its sync
@@ -47,22 +53,41 @@ public final class SqlConversation implements AutoCloseable {
         return rows;
     }
 
-    /// Runs statements as a client's pipeline: one request, and one Sync at its end.
-    public void pipeline(List<String> statements) {
+    /// Runs statements as a client's pipeline: one request, and one Sync at its end. Returns the rows of each.
+    public List<List<@Nullable Object[]>> pipeline(List<String> statements) {
+        List<List<@Nullable Object[]>> results = new ArrayList<>();
+        pipeline(statements, (rows, _) -> results.add(rows));
+        return results;
+    }
+
+    /// @param results told the rows and the tag of each statement, up to the first error
+    public void pipeline(
+            List<String> statements, BiConsumer<List<@Nullable Object[]>, String> results) {
         session.attend(() -> {
-            for (int i = 0; i < statements.size(); i++) {
-                try (Portal portal =
-                        session.bind(
-                                session.prepare(statements.get(i), new int[0]),
-                                List.of(),
-                                new boolean[0])) {
-                    if (i == statements.size() - 1) {
-                        session.expectSync();
+            try {
+                for (int i = 0; i < statements.size(); i++) {
+                    following = statements.subList(i + 1, statements.size());
+                    List<@Nullable Object[]> rows = new ArrayList<>();
+                    try (Portal portal =
+                            session.bind(
+                                    session.prepare(statements.get(i), new int[0]),
+                                    List.of(),
+                                    new boolean[0])) {
+                        if (following.isEmpty()) {
+                            session.expectSync();
+                        }
+                        Portal.Outcome outcome = portal.execute(0, rows::add);
+                        results.accept(rows, ((Portal.Outcome.Complete) outcome).tag());
                     }
-                    portal.execute(0, _ -> {});
                 }
+                session.sync();
+            } catch (QuorateException error) {
+                session.fail();
+                session.sync();
+                throw error;
+            } finally {
+                following = List.of();
             }
-            session.sync();
             return true;
         });
     }

@@ -88,7 +88,7 @@ class LayoutTest {
                             ? from.getPackageName().equals(OWN + "server.cli")
                             : toPackage.equals(OWN + toModule)
                                     || toPackage.equals(OWN + toModule + ".api")
-                                    || toPackage.equals(OWN + toModule + ".internal")
+                                    || toPackage.startsWith(OWN + toModule + ".internal")
                                     || toPackage.equals(OWN + "server.node");
             if (!fromModule.equals(toModule)
                     && !door

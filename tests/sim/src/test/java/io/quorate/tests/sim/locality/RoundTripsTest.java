@@ -7,9 +7,13 @@ import io.quorate.tests.sim.locality.Shop.Placement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -31,16 +35,7 @@ class RoundTripsTest {
     private final Map<Operation, Limits> limits = new EnumMap<>(Operation.class);
     private final Shop far = new Shop(Placement.FAR);
 
-    private record Limits(long near, Limit far, Limit scattered) {}
-
-    private record Limit(long reached, long budget, boolean isMet) {
-        static Limit of(String[] fields, int from) {
-            return new Limit(
-                    Long.parseLong(fields[from]),
-                    Long.parseLong(fields[from + 1]),
-                    fields[from + 2].equals("met"));
-        }
-    }
+    private record Limits(long near, long far, long scattered) {}
 
     RoundTripsTest() throws IOException {
         for (String line : Files.readAllLines(Path.of("src/test/resources/round-trips.txt"))) {
@@ -50,10 +45,11 @@ class RoundTripsTest {
                         Operation.valueOf(fields[0]),
                         new Limits(
                                 Long.parseLong(fields[1]),
-                                Limit.of(fields, 2),
-                                Limit.of(fields, 5)));
+                                Long.parseLong(fields[2]),
+                                Long.parseLong(fields[3])));
             }
         }
+        assertThat(limits).containsOnlyKeys(Operation.values());
     }
 
     @AfterAll
@@ -62,23 +58,10 @@ class RoundTripsTest {
     }
 
     @Test
-    void theTableSaysWhichBudgetsAreMet() {
-        assertThat(limits).containsOnlyKeys(Operation.values());
-        limits.forEach((operation, row) -> {
-            assertThat(row.scattered().budget()).isEqualTo(2 * row.far().budget() + 3);
-            for (Limit limit : List.of(row.far(), row.scattered())) {
-                assertThat(limit.isMet())
-                        .as("%s", operation)
-                        .isEqualTo(limit.reached() <= limit.budget());
-            }
-        });
-    }
-
-    @Test
     void aNearClientWaitsOnlyForItsCommit() {
         try (Shop shop = new Shop(Placement.NEAR)) {
             limits.forEach((operation, row) ->
-                    assertThat(cheapest(shop, operation, 1))
+                    assertThat(cheapest(shop, operation::requests, 1))
                             .as("%s", operation)
                             .isEqualTo(row.near()));
         }
@@ -86,30 +69,99 @@ class RoundTripsTest {
 
     @Test
     @Order(1) // Other tests change the same shop.
-    void aFarClientWaitsNoLongerThanBefore() {
-        SoftAssertions.assertSoftly(softly ->
-                limits.forEach((operation, row) ->
-                        softly.assertThat(cheapest(far, operation, 1))
-                                .as("%s", operation)
-                                .isLessThanOrEqualTo(row.far().reached())));
+    void aFarClientKeepsItsBudgets() {
+        requireBudgets(far, Limits::far, 1);
+        far.ask("SET transaction_mode = optimistic");
+        requireBudgets(far, Limits::far, 1 + RUNS);
+        far.ask("RESET transaction_mode");
     }
 
-    @Test
-    void scatteredTablesCostNoMoreThanBefore() {
-        Map<Operation, Long> worst = new EnumMap<>(Operation.class);
+    @ParameterizedTest
+    @ValueSource(strings = {"pessimistic", "optimistic"})
+    void scatteredTablesKeepTheirBudgets(String mode) {
         try (Shop shop = new Shop(Placement.SCATTERED)) {
             for (int firstRun : new int[] {1, 1 + RUNS}) {
-                for (Operation operation : Operation.values()) {
-                    worst.merge(operation, cheapest(shop, operation, firstRun), Math::max);
+                shop.ask("SET transaction_mode = " + mode);
+                requireBudgets(shop, Limits::scattered, firstRun);
+                for (String statement : BATCHED) {
+                    assertThat(cheapest(shop, run -> batchOf(statement, run), firstRun))
+                            .as(statement)
+                            .isLessThanOrEqualTo(11);
                 }
                 shop.moveClient();
             }
         }
+    }
+
+    private void requireBudgets(Shop shop, ToLongFunction<Limits> budget, int firstRun) {
         SoftAssertions.assertSoftly(softly ->
                 limits.forEach((operation, row) ->
-                        softly.assertThat(worst.get(operation))
+                        softly.assertThat(cheapest(shop, operation::requests, firstRun))
                                 .as("%s", operation)
-                                .isLessThanOrEqualTo(row.scattered().reached())));
+                                .isLessThanOrEqualTo(budget.applyAsLong(row))));
+    }
+
+    /// Other statements that applications send in batches. `@` stands for the row.
+    private static final List<String> BATCHED =
+            List.of(
+                    "INSERT INTO orders (customer, total) VALUES (4@, #)",
+                    "INSERT INTO lines VALUES (650 + @, 1#, @, 1)",
+                    "DELETE FROM lines WHERE order_id = 650 + @ AND line = 1#",
+                    "SELECT price FROM products WHERE id = @#");
+
+    private static List<List<String>> batchOf(String statement, int run) {
+        List<String> pipeline = new ArrayList<>(List.of("BEGIN"));
+        for (int row = 10; row < 60; row++) {
+            pipeline.add(statement.replace("#", "" + run).replace("@", "" + row));
+        }
+        return List.of(pipeline, List.of("COMMIT"));
+    }
+
+    @Test
+    void otherBatchesTakeOneHop() {
+        for (String statement : BATCHED) {
+            assertThat(cheapest(far, run -> batchOf(statement, run), 1))
+                    .as(statement)
+                    .isLessThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void aLateBatchOfALargeTransactionTakesOneHop() {
+        far.ask("BEGIN");
+        for (int batch = 0; batch < 20; batch++) {
+            int first = 500_000 + 50 * batch;
+            List<String> inserts =
+                    IntStream.range(first, first + 50)
+                            .mapToObj(id ->
+                                    "INSERT INTO customers VALUES (%d, 'late%d', 0)"
+                                            .formatted(id, id))
+                            .toList();
+            assertThat(far.measure(List.of(inserts)).counted()).as("batch %d", batch).isEqualTo(1);
+        }
+        far.ask("ROLLBACK");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPEATABLE READ, 5", "SERIALIZABLE, 10"})
+    void stricterLevelsAddOnlyToTheCommit(String level, long budget) {
+        assertThat(
+                        cheapest(
+                                far,
+                                run ->
+                                        List.of(
+                                                List.of("BEGIN ISOLATION LEVEL " + level),
+                                                List.of(
+                                                        "SELECT sum(total) FROM orders WHERE customer = 7"),
+                                                List.of(
+                                                        "UPDATE customers SET balance = 1 WHERE id = 45"
+                                                                + run),
+                                                List.of(
+                                                        "UPDATE products SET price = 1 WHERE category = 9"
+                                                                + run),
+                                                List.of("COMMIT")),
+                                1))
+                .isLessThanOrEqualTo(budget);
     }
 
     @Test
@@ -132,7 +184,7 @@ class RoundTripsTest {
         assertThat(plan)
                 .contains(
                         "Round Trips: " + (far.roundTrips() - before),
-                        "Node: " + far.gateway().value());
+                        "Node: " + far.leader().value());
     }
 
     /// Each handles 79 rows or more.
@@ -152,9 +204,10 @@ class RoundTripsTest {
                 "INSERT INTO orders (total) SELECT i FROM generate_series(1, 100) i ON CONFLICT DO NOTHING"
             })
     void noStatementWaitsOncePerRow(String statement) {
-        assertThat(far.measure(List.of(List.of(statement))).counted())
-                .as("%s", far.ask("EXPLAIN " + statement))
-                .isLessThan(20);
+        far.ask("SET statement_forwarding = off");
+        long waited = far.measure(List.of(List.of(statement))).counted();
+        far.ask("RESET statement_forwarding");
+        assertThat(waited).as("%s", far.ask("EXPLAIN " + statement)).isLessThan(20);
     }
 
     @ParameterizedTest
@@ -170,14 +223,15 @@ class RoundTripsTest {
         assertThat(far.failureOf("COMMIT")).isEqualTo("40001");
     }
 
-    private static long cheapest(Shop shop, Operation operation, int firstRun) {
-        Shop.Cost least = shop.measure(operation.requests(firstRun));
+    private static long cheapest(
+            Shop shop, IntFunction<List<List<String>>> requests, int firstRun) {
+        Shop.Cost least = shop.measure(requests.apply(firstRun));
         for (int run = firstRun + 1; run < firstRun + RUNS; run++) {
-            Shop.Cost cost = shop.measure(operation.requests(run));
+            Shop.Cost cost = shop.measure(requests.apply(run));
             least = cost.timed() < least.timed() ? cost : least;
         }
         assertThat(least.timed())
-                .as("the time of %s", operation)
+                .as("the time of %s", requests.apply(firstRun))
                 .isCloseTo((double) least.counted(), within(0.5));
         return least.counted();
     }

@@ -14,6 +14,7 @@ import io.quorate.tests.sim.SqlConversation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A shop's database on three simulated nodes, with one client. Links have a fixed latency and nothing else takes time, so
@@ -63,6 +64,15 @@ final class Shop implements AutoCloseable {
     private record Connection(Env env, SqlConversation sql) {}
 
     Shop(Placement placement) {
+        this(placement, SCHEMA, TABLES);
+    }
+
+    /// One whose tables are yet to be made.
+    static Shop empty(Placement placement) {
+        return new Shop(placement, "CREATE TABLE orders (id int)", List.of());
+    }
+
+    private Shop(Placement placement, String schema, List<String> tables) {
         long oneWay = ROUND_TRIP_NANOS / 2;
         world.network().quality(new LinkQuality(oneWay, oneWay, 0, 0, 0, 0));
         Cluster.NODES.forEach(node -> world.machine(node).diskSpeed(new DiskSpeed(0, 0, 0)));
@@ -71,15 +81,19 @@ final class Shop implements AutoCloseable {
         world.run(any.env(), () -> any.tso().oracle().next());
         NodeId oracle = any.tso().leader();
         owner = connect(oracle);
-        SCHEMA.lines().forEach(statement -> ask(owner, statement));
+        schema.lines().forEach(statement -> ask(owner, statement));
         ask(owner, "ALTER TABLE orders TRANSFER LEADER TO " + oracle.value());
+        place(tables, placement);
+        client = connect(placement == Placement.NEAR ? oracle : after(oracle));
+    }
+
+    void place(List<String> tables, Placement placement) {
         if (placement == Placement.SCATTERED) {
-            TABLES.forEach(
+            tables.forEach(
                     table -> ask(owner, "ALTER TABLE " + table + " SPLIT AT RANDOM 2 SEED 1"));
-            TABLES.forEach(table -> ask(owner, "ALTER TABLE " + table + " SCATTER"));
+            tables.forEach(table -> ask(owner, "ALTER TABLE " + table + " SCATTER"));
         }
         world.runFor(Duration.ofSeconds(3));
-        client = connect(placement == Placement.NEAR ? oracle : after(oracle));
     }
 
     /// The client connects to the next node.
@@ -96,7 +110,28 @@ final class Shop implements AutoCloseable {
         return new Connection(node.env(), world.call(node.env(), () -> engines.converse(node)));
     }
 
-    NodeId gateway() {
+    /// Of the oracle, and unless they are scattered of the tables.
+    NodeId leader() {
+        return owner.env().node();
+    }
+
+    long counter(String metric) {
+        return client.env().metrics().counter(metric).sum();
+    }
+
+    /// A session on the client's node.
+    <T> T converse(Function<SqlConversation, T> work) {
+        Connection connection = connect(gateway());
+        return world.call(
+                connection.env(),
+                () -> {
+                    try (SqlConversation sql = connection.sql()) {
+                        return work.apply(sql);
+                    }
+                });
+    }
+
+    private NodeId gateway() {
         return client.env().node();
     }
 

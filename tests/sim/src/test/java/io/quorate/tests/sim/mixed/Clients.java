@@ -88,6 +88,11 @@ final class Clients implements AutoCloseable {
         if (!world.random("whether faults").chance(0.4)) {
             return false;
         }
+        startFaults(length);
+        return true;
+    }
+
+    void startFaults(Duration length) {
         List<FaultKind> kinds =
                 List.of(
                         FaultKind.KILL,
@@ -97,7 +102,6 @@ final class Clients implements AutoCloseable {
         FaultPlan plan =
                 new FaultPlan(kinds, length, Duration.ofSeconds(12), Duration.ofSeconds(6));
         new Faults(world, Cluster.NODES, plan).start();
-        return true;
     }
 
     /// Lets the clients work for that long, and then finish what they have begun.

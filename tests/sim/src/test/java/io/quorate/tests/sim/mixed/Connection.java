@@ -31,6 +31,14 @@ final class Connection {
         return rows;
     }
 
+    /// Sends statements up to one Sync, and returns the rows of each.
+    List<List<String>> pipeline(List<String> statements) {
+        transcript.add("pipeline " + statements);
+        return sql.pipeline(statements).stream()
+                .map(rows -> rows.stream().map(Connection::text).toList())
+                .toList();
+    }
+
     long number(String query) {
         return Long.parseLong(run(query).getFirst());
     }

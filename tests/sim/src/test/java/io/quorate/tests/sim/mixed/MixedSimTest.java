@@ -30,6 +30,11 @@ class MixedSimTest {
     }
 
     @Test
+    void forwardedStatementsHappenOnce() {
+        run("forwardedStatementsHappenOnce", ForwardedRun::run);
+    }
+
+    @Test
     void timesNameTheirStateAfterOutages(@TempDir Path directory) {
         new SeedRunner("MixedSimTest#timesNameTheirStateAfterOutages", SEEDS)
                 .run(seed -> OutageRun.run(seed, directory.resolve("seed-" + seed)));

@@ -1,0 +1,66 @@
+package io.quorate.sql.exec;
+
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.SessionFormat;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Whether a plan's statement may run on another node, and is worth sending there.
+public final class Forwardability {
+    /// In rows read. A longer statement gains nothing from saving a few round trips.
+    private static final double COST_MAX = 200_000;
+
+    private static final double ROWS_MAX = 10_000;
+
+    /// How many runs stay on the gateway after a refusal, at most.
+    private static final int PAUSE_MAX = 1_024;
+
+    private final boolean isSuited;
+    private final AtomicInteger pausedRuns = new AtomicInteger();
+    private volatile int pause = 1;
+    private volatile @Nullable SessionFormat boundWith;
+
+    Forwardability(PhysicalPlan plan) {
+        isSuited =
+                !plan.access().readsSystemViews()
+                        && plan.planning().cost() <= COST_MAX
+                        && plan.root().rows() <= ROWS_MAX
+                        && !hasStages(plan.root());
+    }
+
+    private static boolean hasStages(PlanNode node) {
+        return node instanceof PlanNode.Staged
+                || PhysicalPlan.partsOf(node).stream().anyMatch(Forwardability::hasStages);
+    }
+
+    /// A literal was read with the session's settings or clock. Another node reads it alike only while these are the same.
+    public void requireFormat(SessionFormat format) {
+        boundWith = format;
+    }
+
+    public boolean requiresFormat() {
+        return boundWith != null;
+    }
+
+    /// Whether this run should be forwarded; counts it.
+    public boolean claimRun(SessionFormat format) {
+        SessionFormat needed = boundWith;
+        return isSuited
+                && (needed == null || needed.equals(format))
+                && !(pausedRuns.get() > 0 && pausedRuns.getAndDecrement() > 0);
+    }
+
+    /// The statement needed its session, or was too large. That is likely to happen again.
+    public void noteRefusal() {
+        int runs = Math.min(4 * pause, PAUSE_MAX);
+        pause = runs;
+        pausedRuns.set(runs);
+    }
+
+    public void noteSuccess() {
+        if (pause > 1) {
+            pause = 1;
+        }
+    }
+}

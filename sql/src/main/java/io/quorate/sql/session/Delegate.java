@@ -1,0 +1,81 @@
+package io.quorate.sql.session;
+
+import io.quorate.sql.session.forward.ForwardRequest;
+import io.quorate.sql.session.forward.SessionKey;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.GatewayOnly;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.state.SessionLogin;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A session without a client that runs forwarded statements, one request at a time, through the ordinary runner. It takes
+/// table locks and checks the schema as any session does. Between requests it keeps only plans.
+final class Delegate implements AutoCloseable {
+    /// Of prepared statements that it keeps.
+    private static final int KEPT_MAX = 64;
+
+    private final SessionParts parts;
+    private final Deque<String> kept = new ArrayDeque<>();
+
+    Delegate(Services services, SessionLogin login, SessionKey key) {
+        Map<String, String> settings = new TreeMap<>(key.settings());
+        // A table that is being changed is for the gateway to wait for.
+        settings.put("lock_timeout", "1");
+        parts = new SessionParts(services, login, false, settings);
+        parts.notices().take();
+    }
+
+    SessionParts parts() {
+        return parts;
+    }
+
+    /// Throws if it cannot be prepared as the gateway has it.
+    StatementHandle prepare(ForwardRequest.Call call) {
+        String name = call.parameterTypes() + call.sql();
+        StatementHandle handle = parts.named().find(name);
+        if (handle != null) {
+            return handle;
+        }
+        parts.memory().endStatements();
+        handle =
+                parts.statements()
+                        .prepare(
+                                call.sql(),
+                                call.parameterTypes().stream().mapToInt(oid -> oid).toArray(),
+                                true);
+        if (handle == null) {
+            throw GatewayOnly.error();
+        }
+        // The node's cache finds the others. A literal that depends on the clock is read anew each
+        // time.
+        if (!handle.parameters().isEmpty()
+                && !parts.statements()
+                        .planner()
+                        .genericPlanOf(handle, parts.session().schema())
+                        .forwardability()
+                        .requiresFormat()) {
+            if (kept.size() == KEPT_MAX) {
+                parts.named().remove(kept.removeFirst());
+            }
+            parts.named().add(name, handle, "", 0, handle.known() == null);
+            kept.add(name);
+        }
+        return handle;
+    }
+
+    /// After an error: a plan may no longer have the columns that it was prepared with.
+    void forget(ForwardRequest.Call call) {
+        String name = call.parameterTypes() + call.sql();
+        if (kept.remove(name)) {
+            parts.named().remove(name);
+        }
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,324 @@
+package io.quorate.sql.session;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Clock;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.InternalErrors;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.explain.Meter;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.forward.ForwardReply;
+import io.quorate.sql.session.forward.ForwardReply.Ending;
+import io.quorate.sql.session.forward.ForwardReply.Result;
+import io.quorate.sql.session.forward.ForwardRequest;
+import io.quorate.sql.session.forward.ForwardRequest.Call;
+import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
+import io.quorate.sql.session.forward.ForwardRequest.Whole;
+import io.quorate.sql.session.forward.ForwardWire;
+import io.quorate.sql.session.forward.ForwardedDuplicate;
+import io.quorate.sql.session.forward.RowBytes;
+import io.quorate.sql.session.forward.TableLeaders;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.GatewayOnly;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.SequenceState;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.runner.StatementResult;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.internal.LeafTransactions;
+import io.quorate.txn.internal.LeafTransactions.Receipt;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One forwarded request in a [Delegate].
+final class DelegateRun {
+    private static final Logger log = LoggerFactory.getLogger(DelegateRun.class);
+
+    /// Of the rows of all statements, and again of their writes.
+    private static final int BYTES_MAX = 1 << 20;
+
+    /// Of the rows that go into a receipt.
+    private static final int RECEIPT_BYTES_MAX = 32 << 10;
+
+    /// After this long the gateway may have gone on without the answer.
+    private static final long LATE_NANOS = ForwardWire.CALL_NANOS * 3 / 4;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final Clock clock;
+    private final LeafTransactions leaves;
+    private final TableLeaders leaders;
+    private final NodeId node;
+    private final Delegate delegate;
+    private final SessionParts parts;
+    private final TransactionState transactions;
+    private final SessionSequences sequences;
+    private final ForwardRequest request;
+    private final long arrivedNanos;
+    private final List<Result> results = new ArrayList<>();
+    private final List<Values> used = new ArrayList<>(0);
+
+    private LeafTransactions.@Nullable Leaf leaf;
+    private LeafTransactions.@Nullable Whole whole;
+    private int rowBytesLeft;
+    private boolean isMisplaced;
+
+    // After the last statement that succeeded.
+    private SequenceState sequenceState;
+    private int hiddenRows;
+
+    DelegateRun(
+            Env env,
+            LeafTransactions leaves,
+            TableLeaders leaders,
+            Delegate delegate,
+            ForwardRequest request) {
+        this.leaves = leaves;
+        this.leaders = leaders;
+        this.delegate = delegate;
+        this.request = request;
+        clock = env.clock();
+        node = env.node();
+        parts = delegate.parts();
+        transactions = parts.session().transactions();
+        sequences = parts.functions().sequences();
+        arrivedNanos = clock.nanos();
+        rowBytesLeft = request.scope() instanceof Whole ? RECEIPT_BYTES_MAX : BYTES_MAX;
+        sequenceState = request.sequences();
+        hiddenRows = request.hiddenRows();
+    }
+
+    ForwardReply run() {
+        transactions.delegateTo(this::begin);
+        transactions.clock().follow(request.transactionMicros(), request.statementMicros());
+        transactions.skipHiddenRowsTo(request.hiddenRows());
+        sequences.setMayDraw(!(request.scope() instanceof InLeaf scope && scope.hasSiblings()));
+        try {
+            Ending ending = parts.attend(this::runAll);
+            // Outside the delegate's own cancellation, this is that of the gateway.
+            if (Cancellation.isWanted() || clock.nanos() - arrivedNanos > LATE_NANOS) {
+                ending = takeBack(Ending.FAILED);
+                if (leaf != null) {
+                    leaf.abandon();
+                }
+            }
+            return request.scope() instanceof Whole ? commit(ending) : replyOfLeaf(ending);
+        } finally {
+            transactions.rollback();
+            parts.workspaces().closeAll();
+            parts.notices().take();
+            sequences.discard();
+        }
+    }
+
+    private Transaction begin(TransactionOptions options) {
+        return switch (request.scope()) {
+            case InLeaf scope -> {
+                leaf = leaves.beginLeaf(scope.seed());
+                yield leaf.transaction();
+            }
+            case Whole(Receipt receipt, boolean isOptimistic) -> {
+                whole =
+                        leaves.beginWhole(
+                                new TransactionOptions(
+                                        options.isolation(),
+                                        isOptimistic ? LockMode.OPTIMISTIC : LockMode.PESSIMISTIC,
+                                        options.readOnly(),
+                                        isOptimistic,
+                                        0),
+                                receipt);
+                yield whole.transaction();
+            }
+        };
+    }
+
+    private Ending runAll() {
+        Schema schema = parts.session().schema();
+        if (schema.version() != request.schemaVersion()) {
+            return Ending.FAILED;
+        }
+        sequences.continueFrom(request.sequences(), schema);
+        long untilNanos = arrivedNanos + request.limitMillis() * NANOS_PER_MILLI / 2;
+        for (Call call : request.calls()) {
+            if (!results.isEmpty()
+                    && (clock.nanos() - untilNanos > 0 || rowBytesLeft < BYTES_MAX / 2)) {
+                break;
+            }
+            sequences.startJournal();
+            try {
+                results.add(runOne(call));
+            } catch (RuntimeException | Error failure) {
+                QuorateException error = InternalErrors.ofStatement(failure);
+                log.debug("statement goes back to its gateway reason=\"{}\"", error.message());
+                sequences.putBack(sequences.endJournal(), schema);
+                sequenceState =
+                        new SequenceState(
+                                sequenceState.current(),
+                                sequenceState.lastOid(),
+                                sequences.state(schema).drawn());
+                if (error.code() != GatewayOnly.CODE && error.code() != ErrorCode.QUERY_CANCELED) {
+                    return Ending.FAILED;
+                }
+                delegate.forget(call);
+                return Ending.UNSUITED;
+            }
+            used.addAll(sequences.endJournal());
+            sequenceState = sequences.state(schema);
+            hiddenRows = transactions.hiddenRows();
+            if (leaf != null) {
+                leaf.checkpoint();
+            }
+        }
+        return Ending.DONE;
+    }
+
+    private Result runOne(Call call) {
+        parts.cancels().limit(0);
+        StatementHandle handle = delegate.prepare(call);
+        if (!RowBytes.oidsOf(handle.parameters()).equals(call.parameterTypes())) {
+            throw GatewayOnly.error();
+        }
+        @Nullable Object[] values =
+                handle.parameters().isEmpty()
+                        ? handle.literals()
+                        : RowBytes.read(handle.parameters(), 1, call.values()).next();
+        PlanReport.Format explain = request.explain();
+        Meter meter = explain == null ? null : new Meter(clock::nanos);
+        RowStatement statement =
+                new RowStatement(
+                        schema -> parts.statements().planner().planOf(handle, values, schema),
+                        values,
+                        meter);
+        PhysicalPlan plan = statement.planFor(parts.session().schema()).physical();
+        List<SqlType> columns = RowBytes.typesOf(plan);
+        if (!RowBytes.oidsOf(columns).equals(call.columnTypes())) {
+            throw GatewayOnly.error();
+        }
+        isMisplaced |=
+                results.isEmpty()
+                        && leaders.of(plan) instanceof TableLeaders.On(NodeId leader)
+                        && !leader.equals(node);
+        // Planning does not count, or a plan that is slow to make would never reach the cache.
+        parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
+        RowBytes rows = new RowBytes(columns);
+        long affectedRows;
+        try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
+            // A query with more rows than the client fetches has to stay open.
+            int rowsMax =
+                    call.rowsMax() == 0 || call.rowsMax() == Integer.MAX_VALUE
+                            ? 0
+                            : call.rowsMax() + 1;
+            if (result.fetch(rowsMax, explain == null ? row -> keep(row, rows) : _ -> {})) {
+                throw GatewayOnly.error();
+            }
+            affectedRows = result.affectedRows();
+        }
+        requireTransferable();
+        rowBytesLeft -= rows.length();
+        return new Result(
+                affectedRows,
+                rows.count(),
+                rows.bytes(),
+                explain == null
+                        ? null
+                        : PlanReport.of(
+                                Check.present(statement.lastPlan(), "it has run").physical(),
+                                explain,
+                                meter));
+    }
+
+    private void keep(@Nullable Object[] row, RowBytes rows) {
+        if (rows.length() + ValueSize.ofRow(row) > rowBytesLeft) {
+            throw GatewayOnly.error();
+        }
+        rows.add(row);
+    }
+
+    /// Throws if the statement has left anything that a reply cannot carry, or ran under another schema.
+    private void requireTransferable() {
+        if (parts.session().schema().version() != request.schemaVersion()) {
+            throw SchemaPin.schemaChanged();
+        }
+        if (!parts.notices().take().isEmpty()
+                || (leaf != null
+                        && (!transactions.deferred().isEmpty() || leaf.bytes() > BYTES_MAX))) {
+            throw GatewayOnly.error();
+        }
+    }
+
+    /// No statement counts after all.
+    private Ending takeBack(Ending ending) {
+        results.clear();
+        used.addAll(sequenceState.drawn());
+        sequenceState = new SequenceState(Map.of(), 0, List.copyOf(used));
+        used.clear();
+        return ending;
+    }
+
+    private ForwardReply replyOfLeaf(Ending ending) {
+        return leaf == null
+                ? reply(ending, null, Timestamp.ZERO)
+                : reply(ending, leaf.delta(ForwardedDuplicate::encode), leaf.lastSeen());
+    }
+
+    private ForwardReply commit(Ending ending) {
+        LeafTransactions.Whole running = whole;
+        if (running == null || results.isEmpty()) {
+            return reply(
+                    ending, null, running == null ? Timestamp.ZERO : running.unusedTimestamp());
+        }
+        boolean writes = running.transaction().hasWrites();
+        boolean isOptimistic = running.transaction().isOptimistic();
+        ForwardReply reply =
+                reply(writes ? Ending.COMMITTED : Ending.DONE, null, running.unusedTimestamp());
+        try {
+            if (writes) {
+                running.putReceipt(ForwardWire.encode(reply));
+            }
+            parts.attend(parts.runner()::commit);
+            return reply;
+        } catch (QuorateException error) {
+            log.debug("commit goes back to its gateway reason=\"{}\"", error.message());
+            boolean lostRow =
+                    error.code() == ErrorCode.NEWER_ROW
+                            && isOptimistic
+                            && results.getFirst().affectedRows() == 1;
+            Ending failure =
+                    error.code() == ErrorCode.TRANSACTION_RESOLUTION_UNKNOWN
+                            ? Ending.UNKNOWN
+                            : lostRow ? Ending.CONFLICT : Ending.FAILED;
+            return reply(takeBack(failure), null, running.unusedTimestamp());
+        }
+    }
+
+    private ForwardReply reply(Ending ending, @Nullable ByteSlice delta, Timestamp timestamp) {
+        return new ForwardReply(
+                List.copyOf(results),
+                ending,
+                delta,
+                sequenceState,
+                List.copyOf(used),
+                hiddenRows == request.hiddenRows() ? 0 : hiddenRows,
+                timestamp,
+                isMisplaced);
+    }
+}

@@ -1,0 +1,221 @@
+package io.quorate.sql.session;
+
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.api.Client;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SystemView.SystemContext;
+import io.quorate.sql.ddl.schema.TemporaryObjects;
+import io.quorate.sql.notify.SessionChannels;
+import io.quorate.sql.session.forward.RowStatements;
+import io.quorate.sql.session.portal.Cursors;
+import io.quorate.sql.session.prepared.CachedPlans;
+import io.quorate.sql.session.prepared.NamedStatements;
+import io.quorate.sql.session.prepared.SessionMemory;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.CatalogCalls;
+import io.quorate.sql.session.runner.SessionFunctions;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.runner.SessionSignals;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.service.Cancels;
+import io.quorate.sql.session.service.Services;
+import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.state.NoticeQueue;
+import io.quorate.sql.session.state.SessionLogin;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// What it takes to plan and run statements, in a client's session and in a [Delegate] alike.
+final class SessionParts implements AutoCloseable {
+    private final SessionMemory memory;
+    private final NoticeQueue notices;
+    private final TransactionState transactions;
+    private final SessionScope session;
+    private final Cancels cancels;
+    private final Workspaces workspaces;
+    private final NamedStatements named;
+    private final Cursors cursors;
+    private final RowStatements statements;
+    private final SessionFunctions functions;
+    private final StatementRunner runner;
+
+    /// @param hasDefaults whether the settings of the role and the database apply
+    SessionParts(
+            Services services,
+            SessionLogin login,
+            boolean hasDefaults,
+            Map<String, String> startSettings) {
+        memory = new SessionMemory(services.limits().heap());
+        notices = new NoticeQueue(memory.state());
+        Settings settings =
+                new Settings(
+                        Map.of(
+                                "log_min_duration_statement",
+                                services.monitor().slowSetting(),
+                                "max_connections",
+                                Integer.toString(services.limits().connectionsMax()),
+                                "superuser_reserved_connections",
+                                Integer.toString(services.limits().superuserConnections())),
+                        notices::add,
+                        memory.state());
+        transactions = newTransactions(services, login, settings, memory);
+        notices.undoOnRetry(transactions.undo());
+        session =
+                new SessionScope(login, settings, transactions, services.catalogFunctions()::names);
+        try {
+            if (hasDefaults) {
+                transactions.newestSchema().database().settings().forEach(settings::start);
+                login.role().settingsIn(0).forEach(settings::start);
+                login.role().settingsIn(login.database()).forEach(settings::start);
+            }
+            startSettings.forEach(settings::start);
+        } catch (RuntimeException refused) {
+            release();
+            throw refused;
+        }
+        cancels = new Cancels(services.env());
+        workspaces = new Workspaces(services.memory(), services.files(), settings);
+        named = new NamedStatements(memory);
+        cursors = new Cursors(transactions, memory, workspaces);
+        transactions.addListener(cursors);
+        statements =
+                new RowStatements(
+                        session,
+                        new CachedPlans(session, services.schemas(), services.plans()),
+                        new StatementPlanner(
+                                services.binder(),
+                                services.planner(),
+                                services.env().clock(),
+                                session,
+                                memory));
+        functions =
+                new SessionFunctions(
+                        services.env(),
+                        session,
+                        new SessionSequences(services.sequences(), session),
+                        new SessionSignals(services.env(), services.sessions(), session),
+                        new CatalogCalls(services, session),
+                        services.locks(),
+                        systemViews(services, session, named, cursors));
+        runner =
+                new StatementRunner(
+                        functions, workspaces, services.statistics(), services.stages());
+    }
+
+    private static TransactionState newTransactions(
+            Services services, SessionLogin login, Settings settings, SessionMemory memory) {
+        long database = login.database();
+        int processId = login.processId();
+        Client client = login.client();
+        return new TransactionState(
+                services.transactions(),
+                services.schemas(),
+                settings,
+                new TemporaryObjects(
+                        database, services.schemas()::newId, processId, memory.state()),
+                client,
+                new SessionChannels(
+                        services.notifications(),
+                        database,
+                        processId,
+                        client,
+                        memory.state().open("a notification")),
+                services.locks()
+                        .open(
+                                processId,
+                                () -> settings.forStatements().lockTimeoutMillis(),
+                                client::disconnect),
+                memory.running(),
+                memory.state());
+    }
+
+    private static Function<Schema, SystemContext> systemViews(
+            Services services, SessionScope session, NamedStatements named, Cursors cursors) {
+        return schema -> {
+            Principal reader = session.principal();
+            return new SystemContext(
+                    schema,
+                    reader.oid(),
+                    reader.schema(),
+                    session.settings()::listed,
+                    named::listed,
+                    cursors::listed,
+                    services.sessions()::all,
+                    services.locks()::list,
+                    services.sequences()::position,
+                    session.transactions().clock().transactionMicros(),
+                    session::searchPath,
+                    session::format);
+        };
+    }
+
+    /// Carries out a request with the session's memory accounts and cancellation.
+    <T> T attend(Supplier<T> request) {
+        try {
+            return memory.statement()
+                    .call(() -> transactions.locks().attend(() -> cancels.attend(request)));
+        } finally {
+            memory.endStatements();
+        }
+    }
+
+    SessionMemory memory() {
+        return memory;
+    }
+
+    NoticeQueue notices() {
+        return notices;
+    }
+
+    SessionScope session() {
+        return session;
+    }
+
+    Cancels cancels() {
+        return cancels;
+    }
+
+    Workspaces workspaces() {
+        return workspaces;
+    }
+
+    NamedStatements named() {
+        return named;
+    }
+
+    Cursors cursors() {
+        return cursors;
+    }
+
+    RowStatements statements() {
+        return statements;
+    }
+
+    SessionFunctions functions() {
+        return functions;
+    }
+
+    StatementRunner runner() {
+        return runner;
+    }
+
+    @Override
+    public void close() {
+        try {
+            transactions.rollback();
+        } finally {
+            release();
+            workspaces.closeAll();
+        }
+    }
+
+    private void release() {
+        transactions.locks().close();
+        transactions.channels().close();
+        memory.close();
+    }
+}

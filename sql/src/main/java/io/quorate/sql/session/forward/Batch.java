@@ -1,0 +1,81 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.locking.PlanLocks;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Statements that are forwarded together, with their table locks and schema pins.
+final class Batch {
+    private static final int BYTES_MAX = 512 << 10;
+
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final StatementPlanner planner;
+    private final Schema schema;
+    private final List<Candidate> statements = new ArrayList<>(1);
+
+    /// For each statement, the table locks before it.
+    private final List<Integer> lockMarks = new ArrayList<>(1);
+
+    private long bytes;
+
+    Batch(SessionScope session, StatementPlanner planner, Schema schema) {
+        this.session = session;
+        this.planner = planner;
+        this.schema = schema;
+        transactions = session.transactions();
+    }
+
+    List<Candidate> statements() {
+        return statements;
+    }
+
+    /// Null if it has to run on the gateway. Throws if the session may not run it.
+    @Nullable Candidate check(Invocation invocation, CompiledPlan plan) {
+        PhysicalPlan physical = planner.authorize(plan).physical();
+        transactions.requireWritable(physical, physical.kind().name());
+        // A change may have to follow a pending check to another row.
+        return physical.writes() && !transactions.deferred().isInitial()
+                ? null
+                : Candidate.of(invocation, plan, session.format());
+    }
+
+    /// False if it does not fit, or would have to wait for a table.
+    boolean add(Candidate statement) {
+        bytes += statement.bytes();
+        PhysicalPlan plan = statement.plan().physical();
+        int mark = transactions.locks().mark();
+        boolean isAdmitted = false;
+        try {
+            transactions.forLeaves(schema);
+            isAdmitted =
+                    bytes <= BYTES_MAX
+                            && PlanLocks.tryTake(plan, transactions.locks())
+                            && transactions.guard().admitForwarded(schema, plan);
+        } finally {
+            if (!isAdmitted) {
+                transactions.locks().rollbackTo(mark);
+            }
+        }
+        if (isAdmitted) {
+            statements.add(statement);
+            lockMarks.add(mark);
+        }
+        return isAdmitted;
+    }
+
+    /// Drops the later statements with their table locks. They take them again in their turn.
+    void keepFirst(int count) {
+        if (count < statements.size()) {
+            transactions.locks().rollbackTo(lockMarks.get(count));
+            statements.subList(count, statements.size()).clear();
+        }
+    }
+}

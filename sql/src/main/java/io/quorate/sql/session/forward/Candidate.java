@@ -1,0 +1,81 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.env.NodeId;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.ForwardedResult;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.ValueSize;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A statement that may be forwarded.
+record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call call) {
+    /// Of its text and values. Parsing a longer one twice costs more than its round trips.
+    static final int BYTES_MAX = 64 << 10;
+
+    /// Null if it has to run on the gateway.
+    static @Nullable Candidate of(Invocation invocation, CompiledPlan plan, SessionFormat format) {
+        StatementHandle handle = invocation.handle();
+        PhysicalPlan physical = plan.physical();
+        List<SqlType> parameters = handle.parameters();
+        List<SqlType> columns = RowBytes.typesOf(physical);
+        boolean isQuery = physical.kind() == PhysicalPlan.Kind.SELECT;
+        long bytes =
+                handle.source().length()
+                        + (parameters.isEmpty() ? 0 : ValueSize.ofRow(invocation.values()));
+        if (bytes > BYTES_MAX
+                // It locks only the rows that are fetched.
+                || (isQuery && physical.writes() && invocation.rowsMax() > 0)
+                || !areSupported(parameters)
+                || !areSupported(columns)
+                || !plan.forwardability().claimRun(format)) {
+            return null;
+        }
+        RowBytes values = new RowBytes(parameters);
+        values.add(invocation.values());
+        return new Candidate(
+                handle,
+                plan,
+                new ForwardRequest.Call(
+                        handle.source(),
+                        RowBytes.oidsOf(parameters),
+                        values.bytes(),
+                        RowBytes.oidsOf(columns),
+                        isQuery ? invocation.rowsMax() : 0));
+    }
+
+    private static boolean areSupported(List<SqlType> types) {
+        for (SqlType type : types) {
+            if (!RowBytes.supports(type)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    int bytes() {
+        return call.sql().length() + call.values().length();
+    }
+
+    ForwardedResult resultOf(ForwardReply.Result result, NodeId node) {
+        plan.forwardability().noteSuccess();
+        return new ForwardedResult(
+                plan,
+                node,
+                RowBytes.read(RowBytes.typesOf(plan.physical()), result.rowCount(), result.rows()),
+                result.affectedRows(),
+                result.report());
+    }
+
+    /// It was sent, and has no result.
+    void noteReturned(ForwardReply.Ending ending) {
+        if (ending == ForwardReply.Ending.UNSUITED) {
+            plan.forwardability().noteRefusal();
+        } else if (ending == ForwardReply.Ending.CONFLICT) {
+            plan.contention().noteConflict();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.runner.SequenceState;
+import io.quorate.tso.api.Timestamp;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What came of a [ForwardRequest].
+///
+/// @param results of the statements that succeeded, which are the first ones
+/// @param delta of the leaf; null if there was none
+/// @param sequences after those statements, with the values that the next one drew
+/// @param used the sequence values that those statements used
+/// @param hiddenRows the next number for a row without a primary key; 0 if they numbered none
+/// @param timestamp of a leaf, the last that its node drew; of a whole transaction, a spare one; zero for none
+/// @param isMisplaced whether the node does not lead the tables
+public record ForwardReply(
+        List<Result> results,
+        Ending ending,
+        @Nullable ByteSlice delta,
+        SequenceState sequences,
+        List<Values> used,
+        int hiddenRows,
+        Timestamp timestamp,
+        boolean isMisplaced) {
+    /// Nothing has happened.
+    public static ForwardReply refusing(ForwardRequest request, Ending ending) {
+        return new ForwardReply(
+                List.of(), ending, null, request.sequences(), List.of(), 0, Timestamp.ZERO, false);
+    }
+
+    /// The sequence values that the session has if it runs all statements again.
+    List<Values> allDrawn() {
+        return Stream.concat(used.stream(), sequences.drawn().stream()).toList();
+    }
+
+    /// @param rows as [RowBytes] writes them
+    public record Result(
+            long affectedRows, int rowCount, ByteSlice rows, @Nullable PlanReport report) {}
+
+    /// Why there are no further results. Numbered by position on the wire.
+    public enum Ending {
+        /// All have run, or as many as fit into one request.
+        DONE,
+        /// The whole transaction has written and committed.
+        COMMITTED,
+        /// The next statement met an error, a lock or another schema.
+        FAILED,
+        /// The next statement needs its session, or is too large.
+        UNSUITED,
+        /// The optimistic change of one row lost it to another transaction.
+        CONFLICT,
+        /// The outcome of the commit is not known.
+        UNKNOWN
+    }
+}

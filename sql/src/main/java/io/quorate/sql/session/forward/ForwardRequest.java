@@ -1,0 +1,44 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.session.runner.SequenceState;
+import io.quorate.txn.internal.LeafTransactions.Receipt;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Statements for a delegate to run one after the other.
+///
+/// @param session an encoded [SessionKey]
+/// @param limitMillis how long one statement may run
+/// @param hiddenRows the next number for a row without a primary key
+/// @param explain null unless a report is wanted in place of rows
+public record ForwardRequest(
+        ByteSlice session,
+        long schemaVersion,
+        long transactionMicros,
+        long statementMicros,
+        long limitMillis,
+        int hiddenRows,
+        SequenceState sequences,
+        Scope scope,
+        List<Call> calls,
+        PlanReport.@Nullable Format explain) {
+    /// The transaction that they run in.
+    public sealed interface Scope {}
+
+    /// @param hasSiblings whether it may use only the sequence values that it was given
+    public record InLeaf(ByteSlice seed, boolean hasSiblings) implements Scope {}
+
+    /// One statement that commits.
+    public record Whole(Receipt receipt, boolean isOptimistic) implements Scope {}
+
+    /// @param values as [RowBytes] writes them
+    /// @param columnTypes the oids that the gateway expects
+    public record Call(
+            String sql,
+            List<Integer> parameterTypes,
+            ByteSlice values,
+            List<Integer> columnTypes,
+            int rowsMax) {}
+}

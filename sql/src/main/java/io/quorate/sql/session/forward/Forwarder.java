@@ -1,0 +1,399 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Shortcut;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.lease.SchemaLeases;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.internal.pipeline.Pipeline;
+import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.forward.TableLeaders.Location;
+import io.quorate.sql.session.forward.TableLeaders.On;
+import io.quorate.sql.session.forward.TableLeaders.Scattered;
+import io.quorate.sql.session.forward.TableLeaders.Unknown;
+import io.quorate.sql.session.prepared.ParameterValues;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.runner.ForwardedResult;
+import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionListener;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.txn.api.Transaction;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides where the statements of a session run, and keeps the results of those that ran ahead of their turn.
+///
+/// | Tables are led by | A change that stands alone | Another statement | A pipeline |
+/// |---|---|---|---|
+/// | this node | here | here | here, one by one |
+/// | one other node | [WholeForwarder] | in a leaf there | in one leaf there |
+/// | several nodes | here | here | in sibling leaves here |
+///
+/// The transaction adopts a pipeline's writes all at once. That is safe because its statements follow without anything in
+/// between but an error, which undoes them all.
+public final class Forwarder implements TransactionListener {
+    private static final Logger log = LoggerFactory.getLogger(Forwarder.class);
+
+    private static final int STATEMENTS_MAX = 256;
+
+    /// Each has a thread and a delegate.
+    private static final int SIBLINGS_MAX = 64;
+
+    /// A statement that draws more sequence values does not run beside others.
+    private static final int SIBLING_VALUES_MAX = 256;
+
+    private static final int PAUSE_MAX = 64;
+
+    private final ForwardingNode node;
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final RowStatements statements;
+    private final SessionSequences sequences;
+    private final SchemaLeases leases;
+
+    private final BooleanSupplier hasOnePortal;
+    private final Requests requests;
+    private final WholeForwarder wholes;
+    private final LeafForwarder leaves;
+    private final Deque<Ahead> ahead = new ArrayDeque<>();
+    private Pipeline pipeline = Pipeline.NONE;
+
+    /// After a pipeline that came back early, so many statements run alone; and that number for the next time.
+    private int pausedStatements;
+
+    private int nextPause = 1;
+
+    /// The plan that last ran here on scattered tables, and the sequence values that it drew; null until it has ended.
+    private @Nullable CompiledPlan lastPlan;
+
+    private @Nullable List<Values> lastValues;
+
+    private record Ahead(String source, ForwardedResult result) {}
+
+    /// @param hasOnePortal whether no other portal is open, which could read between the statements of a pipeline
+    public Forwarder(
+            ForwardingNode node,
+            RowStatements statements,
+            SessionSequences sequences,
+            SchemaLeases leases,
+            BooleanSupplier hasOnePortal) {
+        this.node = node;
+        this.statements = statements;
+        this.sequences = sequences;
+        this.leases = leases;
+
+        this.hasOnePortal = hasOnePortal;
+        session = statements.session();
+        transactions = session.transactions();
+        requests = new Requests(session);
+        wholes = new WholeForwarder(node, session, sequences, requests);
+        leaves = new LeafForwarder(node, session, sequences, leases, requests);
+    }
+
+    public void setPipeline(Pipeline following) {
+        pipeline = following;
+    }
+
+    /// @param explain null unless the statement runs for EXPLAIN ANALYZE
+    public Forwarding of(Invocation statement, PlanReport.@Nullable Format explain) {
+        return (schema, standsAlone) ->
+                ahead.isEmpty()
+                        ? run(statement, schema, standsAlone, explain)
+                        : takeAhead(statement.handle());
+    }
+
+    private ForwardedResult takeAhead(StatementHandle handle) {
+        Ahead next = ahead.removeFirst();
+        Check.that(
+                next.source().equals(handle.source()),
+                "a pipeline runs the statements that it announced");
+        if (!handle.hasColumns(next.result().plan().physical().columns())) {
+            throw SchemaPin.schemaChanged();
+        }
+        return next.result();
+    }
+
+    private @Nullable ForwardedResult run(
+            Invocation invocation,
+            Schema schema,
+            boolean standsAlone,
+            PlanReport.@Nullable Format explain) {
+        if (!node.isEnabled() || !session.settings().forStatements().forwards()) {
+            return null;
+        }
+        if (lastPlan != null && lastValues == null) {
+            lastValues = sequences.endJournal();
+        }
+        CompiledPlan plan = statements.planner().genericPlanOf(invocation.handle(), schema);
+        Location location = node.leaders().of(plan.physical());
+        boolean looksAhead = !standsAlone && explain == null;
+        boolean isWorthTrying =
+                location instanceof On(NodeId leader)
+                        ? !leader.equals(node.env().node())
+                        : location instanceof Scattered && looksAhead;
+        if (!isWorthTrying
+                || !transactions.mayForward(schema)
+                || !requests.canDescribeSession()
+                || !node.env().allows(Shortcut.FORWARD)) {
+            return null;
+        }
+        Iterator<Upcoming> following = looksAhead ? following() : Collections.emptyIterator();
+        Batch batch = new Batch(session, statements.planner(), schema);
+        ForwardedResult result;
+        if (!(location instanceof On(NodeId leader))) {
+            result =
+                    following.hasNext()
+                            ? runAtOnce(invocation, plan, following, batch, schema)
+                            : null;
+        } else if (explain == null && takesOneHopHere(plan) && !following.hasNext()) {
+            return null;
+        } else {
+            Candidate first = batch.check(invocation, plan);
+            if (first == null) {
+                return null;
+            }
+            result =
+                    standsAlone && plan.physical().writes()
+                            ? runWhole(first, leader, schema, explain)
+                            : runInLeaf(first, following, batch, leader, schema, explain);
+        }
+        if (result == null) {
+            Cancellation.check();
+        }
+        return result;
+    }
+
+    private Iterator<Upcoming> following() {
+        if (pausedStatements > 0) {
+            pausedStatements--;
+            return Collections.emptyIterator();
+        }
+        return hasOnePortal.getAsBoolean() && node.env().allows(Shortcut.RUN_AHEAD)
+                ? pipeline.following(node.pipelineWaitNanos())
+                : Collections.emptyIterator();
+    }
+
+    /// A read of one key is a lighter request than a forwarded statement.
+    private boolean takesOneHopHere(CompiledPlan plan) {
+        if (!plan.isPointQuery() || plan.physical().writes()) {
+            return false;
+        }
+        Transaction open = transactions.current();
+        return transactions.mayReadNewest()
+                ? leases.wasConfirmedLately()
+                : open != null && open.startedAt() != null;
+    }
+
+    private @Nullable ForwardedResult runWhole(
+            Candidate statement,
+            NodeId leader,
+            Schema schema,
+            PlanReport.@Nullable Format explain) {
+        // Queued notifications commit with the statement.
+        return transactions.channels().mark() == 0 && node.env().allows(Shortcut.FORWARD_COMMIT)
+                ? wholes.run(statement, leader, schema, explain)
+                : null;
+    }
+
+    private @Nullable ForwardedResult runInLeaf(
+            Candidate first,
+            Iterator<Upcoming> following,
+            Batch batch,
+            NodeId leader,
+            Schema schema,
+            PlanReport.@Nullable Format explain) {
+        if (!batch.add(first)) {
+            return null;
+        }
+        On there = new On(leader);
+        extend(
+                batch,
+                following,
+                STATEMENTS_MAX,
+                next -> there.equals(node.leaders().of(next)),
+                schema);
+        return keep(batch, leaves.runOn(leader, batch.statements(), schema, explain));
+    }
+
+    private @Nullable ForwardedResult runAtOnce(
+            Invocation invocation,
+            CompiledPlan plan,
+            Iterator<Upcoming> following,
+            Batch batch,
+            Schema schema) {
+        // The first locks choose the primary key, and the first run of a plan shows which sequences
+        // it draws from.
+        boolean mayWrite =
+                node.leaves().hasPrimary(transactions.forLeaves(schema)) && lastPlan != null;
+        Predicate<PhysicalPlan> isWanted =
+                each ->
+                        (mayWrite || !each.writes())
+                                && !(node.leaders().of(each) instanceof Unknown);
+        Candidate first = isWanted.test(plan.physical()) ? batch.check(invocation, plan) : null;
+        ForwardedResult result = null;
+        if (first != null && batch.add(first)) {
+            extend(batch, following, SIBLINGS_MAX, isWanted, schema);
+            List<List<Values>> drawn = drawAhead(batch, schema);
+            batch.keepFirst(drawn.size());
+            result =
+                    keep(
+                            batch,
+                            drawn.isEmpty()
+                                    ? List.of()
+                                    : leaves.runAtOnce(batch.statements(), drawn, schema));
+        }
+        if (result == null) {
+            lastPlan = plan;
+            lastValues = null;
+            sequences.startJournal();
+        }
+        return result;
+    }
+
+    /// The sequence values of the first so many statements; none if only one could run.
+    private List<List<Values>> drawAhead(Batch batch, Schema schema) {
+        List<Candidate> all = batch.statements();
+        List<Values> used =
+                lastPlan != null && lastValues != null && insertsFixedRows(lastPlan.physical())
+                        ? lastValues
+                        : List.of();
+        if (all.size() < 2 || used.stream().mapToLong(Values::count).sum() > SIBLING_VALUES_MAX) {
+            return List.of();
+        }
+        int runs = (int) all.stream().filter(each -> each.plan() == lastPlan).count();
+        Iterator<List<Values>> values = sequences.drawAhead(used, runs, schema).iterator();
+        List<List<Values>> drawn = new ArrayList<>();
+        for (Candidate each : all) {
+            if (each.plan() == lastPlan && !values.hasNext()) {
+                break;
+            }
+            drawn.add(each.plan() == lastPlan ? values.next() : List.of());
+        }
+        return drawn;
+    }
+
+    /// Whether every run draws as many sequence values.
+    private static boolean insertsFixedRows(PhysicalPlan plan) {
+        return plan.root() instanceof PlanNode.Insert insert
+                && (insert.input() instanceof PlanNode.Project project
+                                ? project.input()
+                                : insert.input())
+                        instanceof PlanNode.Values;
+    }
+
+    /// Adds statements of the pipeline until one cannot go with the others.
+    private void extend(
+            Batch batch,
+            Iterator<Upcoming> following,
+            int countMax,
+            Predicate<PhysicalPlan> isWanted,
+            Schema schema) {
+        try {
+            while (batch.statements().size() < countMax && following.hasNext()) {
+                Candidate next = candidateOf(following.next(), batch, isWanted, schema);
+                if (next == null || !batch.add(next)) {
+                    return;
+                }
+            }
+        } catch (QuorateException early) {
+            Cancellation.check();
+            log.debug("a later statement will fail in its turn reason=\"{}\"", early.message());
+        }
+    }
+
+    private @Nullable Candidate candidateOf(
+            Upcoming upcoming, Batch batch, Predicate<PhysicalPlan> isWanted, Schema schema) {
+        StatementHandle handle =
+                upcoming.prepared() instanceof StatementHandle prepared
+                        ? prepared
+                        : upcoming.sql().length() > Candidate.BYTES_MAX
+                                ? null
+                                : statements.prepare(
+                                        upcoming.sql(), upcoming.parameterTypes(), false);
+        CompiledPlan plan =
+                handle == null ? null : statements.planner().validPlanOf(handle, schema);
+        if (handle == null
+                || plan == null
+                || handle.parameters().size() != upcoming.values().size()
+                || !isWanted.test(plan.physical())) {
+            return null;
+        }
+        @Nullable Object[] values =
+                ParameterValues.decode(
+                        handle.parameters(),
+                        upcoming.values(),
+                        upcoming.binary(),
+                        session.format());
+        return batch.check(new Invocation(handle, values, upcoming.rowsMax()), plan);
+    }
+
+    /// Returns the first result, and keeps the others for their statements.
+    private @Nullable ForwardedResult keep(Batch batch, List<ForwardedResult> results) {
+        List<Candidate> sent = batch.statements();
+        for (int i = 1; i < results.size(); i++) {
+            ahead.add(new Ahead(sent.get(i).handle().source(), results.get(i)));
+        }
+        if (sent.size() > 1 && 4 * results.size() < sent.size() + 4) {
+            pausedStatements = nextPause - 1;
+            nextPause = Math.min(2 * nextPause, PAUSE_MAX);
+        }
+        batch.keepFirst(results.size());
+        return results.isEmpty() ? null : results.getFirst();
+    }
+
+    /// At a Sync, or the end of a simple query.
+    public void endRequest() {
+        if (lastPlan != null && lastValues == null) {
+            lastValues = sequences.endJournal();
+        }
+        sequences.dropUnused();
+    }
+
+    /// After an error: the statements that ran ahead are undone with the one that failed.
+    public void dropAhead() {
+        ahead.clear();
+    }
+
+    @Override
+    public void beforeCommit() {
+        Check.that(ahead.isEmpty(), "a pipeline runs the statements that it announced");
+    }
+
+    @Override
+    public void endTransaction(boolean committed) {
+        ahead.clear();
+        pausedStatements = 0;
+        nextPause = 1;
+        lastPlan = null;
+        lastValues = null;
+    }
+
+    @Override
+    public void release(int savepointsLeft) {
+        // No statement is ahead of a RELEASE.
+    }
+
+    @Override
+    public void rollbackTo(int savepointsBefore) {
+        ahead.clear();
+    }
+}

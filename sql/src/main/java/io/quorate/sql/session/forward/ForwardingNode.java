@@ -1,0 +1,87 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.txn.internal.LeafTransactions;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// What the sessions of a node share for forwarding.
+public final class ForwardingNode {
+    private static final long WAIT_NANOS_MIN = 2_000_000;
+    private static final long WAIT_NANOS_MAX = 20_000_000;
+
+    private final Env env;
+    private final @Nullable LeafTransactions leaves;
+    private final TableLeaders leaders;
+    private final Function<ForwardRequest, ForwardReply> here;
+    private final LongAdder forwarded;
+    private final LongAdder returned;
+    private volatile long lastCallNanos;
+
+    /// @param leaves null if the node's transactions cannot have any
+    /// @param here runs a request on this node
+    public ForwardingNode(
+            Env env,
+            @Nullable LeafTransactions leaves,
+            TableLeaders leaders,
+            Function<ForwardRequest, ForwardReply> here) {
+        this.env = env;
+        this.leaves = leaves;
+        this.leaders = leaders;
+        this.here = here;
+        forwarded = env.metrics().counter("quorate_sql_forwarded_total");
+        returned = env.metrics().counter("quorate_sql_forward_returned_total");
+    }
+
+    boolean isEnabled() {
+        return leaves != null && env.clusterVersion() >= ForwardWire.CLUSTER_VERSION;
+    }
+
+    Env env() {
+        return env;
+    }
+
+    LeafTransactions leaves() {
+        return Check.present(leaves, "forwarding is enabled");
+    }
+
+    TableLeaders leaders() {
+        return leaders;
+    }
+
+    ForwardReply runHere(ForwardRequest request) {
+        return here.apply(request);
+    }
+
+    /// @param plan of the first statement
+    CallResult<ForwardReply> call(NodeId node, ForwardRequest request, PhysicalPlan plan) {
+        long beganNanos = env.clock().nanos();
+        CallResult<ForwardReply> result =
+                env.network().call(node, ForwardWire.SERVICE, request, ForwardWire.CALL_NANOS);
+        if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)
+                && !reply.isMisplaced()) {
+            lastCallNanos = env.clock().nanos() - beganNanos;
+        } else if (!Cancellation.isWanted()) {
+            leaders.doubt(plan);
+        }
+        return result;
+    }
+
+    /// @param statements how many ran on the other node
+    /// @param isReturned whether the next one has to run here
+    void count(int statements, boolean isReturned) {
+        forwarded.add(statements);
+        returned.add(isReturned ? 1 : 0);
+    }
+
+    /// How long the next message of a pipeline is worth waiting for: about as long as another request would take.
+    long pipelineWaitNanos() {
+        return Math.clamp(lastCallNanos, WAIT_NANOS_MIN, WAIT_NANOS_MAX);
+    }
+}

@@ -1,0 +1,233 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.env.RoundTrips;
+import io.quorate.region.api.KeyRange;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.ddl.lease.SchemaLeases;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.sequence.SequenceCache.Values;
+import io.quorate.sql.session.forward.ForwardReply.Ending;
+import io.quorate.sql.session.forward.ForwardRequest.InLeaf;
+import io.quorate.sql.session.runner.ForwardedResult;
+import io.quorate.sql.session.runner.SequenceState;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.LeafTransactions.Fork;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Runs statements in leaves of the session's transaction. Each method returns the results of the first so many, whose
+/// writes and locks the transaction has then. Nothing is left of the others.
+final class LeafForwarder {
+    /// How many rows without a primary key a sibling can number before it meets the next one's.
+    private static final int HIDDEN_ROWS_PER_SIBLING = 64;
+
+    private final ForwardingNode node;
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final SessionSequences sequences;
+    private final SchemaLeases leases;
+    private final Requests requests;
+
+    LeafForwarder(
+            ForwardingNode node,
+            SessionScope session,
+            SessionSequences sequences,
+            SchemaLeases leases,
+            Requests requests) {
+        this.node = node;
+        this.session = session;
+        this.sequences = sequences;
+        this.leases = leases;
+        this.requests = requests;
+        transactions = session.transactions();
+    }
+
+    /// One after the other, in one leaf on the node that leads their tables.
+    List<ForwardedResult> runOn(
+            NodeId target,
+            List<Candidate> statements,
+            Schema schema,
+            PlanReport.@Nullable Format explain) {
+        Transaction root = transactions.forLeaves(schema);
+        try (Fork fork = node.leaves().fork(root, rangesOf(statements, schema), false)) {
+            ForwardRequest request =
+                    requests.of(
+                            schema,
+                            new InLeaf(fork.seed(), false),
+                            statements,
+                            sequences.state(schema),
+                            transactions.hiddenRows(),
+                            explain);
+            CompiledPlan first = statements.getFirst().plan();
+            long askedNanos = node.env().clock().bootNanos();
+            if (!(node.call(target, request, first.physical())
+                    instanceof CallResult.Answered<ForwardReply>(ForwardReply reply))) {
+                node.count(0, true);
+                return List.of();
+            }
+            if (!adopt(fork, reply, schema)) {
+                sequences.continueFrom(new SequenceState(Map.of(), 0, reply.allDrawn()), schema);
+                statements
+                        .getFirst()
+                        .noteReturned(reply.results().isEmpty() ? reply.ending() : Ending.UNSUITED);
+                node.count(0, true);
+                return List.of();
+            }
+            sequences.continueFrom(reply.sequences(), schema);
+            if (first.isPointQuery()
+                    && !first.physical().writes()
+                    && transactions.mayReadNewest()) {
+                leases.confirmWith(reply.timestamp(), askedNanos);
+            }
+            List<ForwardedResult> results = new ArrayList<>(reply.results().size());
+            for (ForwardReply.Result result : reply.results()) {
+                results.add(statements.get(results.size()).resultOf(result, target));
+            }
+            if (results.size() < statements.size()) {
+                statements.get(results.size()).noteReturned(reply.ending());
+            }
+            node.count(results.size(), false);
+            return results;
+        }
+    }
+
+    /// At the same time, each in a leaf on this node, so that their requests to the regions overlap. They read one snapshot,
+    /// and are adopted in order until one depends on an earlier one.
+    ///
+    /// @param drawn for each the sequence values that it may use
+    List<ForwardedResult> runAtOnce(
+            List<Candidate> statements, List<List<Values>> drawn, Schema schema) {
+        List<ForwardedResult> results = new ArrayList<>();
+        try (Fork fork =
+                node.leaves()
+                        .fork(
+                                transactions.forStatement(schema),
+                                rangesOf(statements, schema),
+                                true)) {
+            // After an earlier sibling's nextval, currval would be out of date.
+            SequenceState before =
+                    drawn.stream().allMatch(List::isEmpty)
+                            ? sequences.state(schema)
+                            : SequenceState.NONE;
+            List<ForwardRequest> all = new ArrayList<>();
+            for (int i = 0; i < statements.size(); i++) {
+                all.add(
+                        requests.of(
+                                schema,
+                                new InLeaf(fork.seed(), true),
+                                List.of(statements.get(i)),
+                                new SequenceState(before.current(), before.lastOid(), drawn.get(i)),
+                                transactions.hiddenRows() + i * HIDDEN_ROWS_PER_SIBLING,
+                                null));
+            }
+            List<ForwardReply> replies = runAll(all);
+            try {
+                for (ForwardReply reply : replies) {
+                    Candidate statement = statements.get(results.size());
+                    // With a value left over, the later ones would have other values than in order.
+                    if (!reply.sequences().drawn().isEmpty() || !adopt(fork, reply, schema)) {
+                        statement.noteReturned(reply.ending());
+                        break;
+                    }
+                    sequences.noteCurrent(reply.sequences());
+                    results.add(statement.resultOf(reply.results().getFirst(), node.env().node()));
+                }
+            } finally {
+                replies.subList(results.size(), replies.size()).stream()
+                        .map(ForwardReply::delta)
+                        .filter(Objects::nonNull)
+                        .forEach(fork::discard);
+            }
+            node.count(results.size(), results.isEmpty());
+            return results;
+        } finally {
+            drawn.subList(results.size(), drawn.size())
+                    .reversed()
+                    .forEach(unused -> sequences.putBack(unused, schema));
+        }
+    }
+
+    private List<ForwardReply> runAll(List<ForwardRequest> all) {
+        record Run(Promise<ForwardReply> reply, RoundTrips roundTrips) {}
+        List<Run> runs = new ArrayList<>();
+        for (ForwardRequest request : all) {
+            Run run = new Run(new Promise<>(), RoundTrips.fork());
+            runs.add(run);
+            node.env()
+                    .tasks()
+                    .start(
+                            "sibling",
+                            () -> {
+                                try {
+                                    run.reply()
+                                            .complete(
+                                                    run.roundTrips()
+                                                            .call(() -> node.runHere(request)));
+                                } finally {
+                                    run.reply()
+                                            .complete(
+                                                    ForwardReply.refusing(request, Ending.FAILED));
+                                }
+                            });
+        }
+        List<ForwardReply> replies = new ArrayList<>();
+        for (Run run : runs) {
+            // Each has a time limit.
+            replies.add(run.reply().await());
+            run.roundTrips().join();
+        }
+        return replies;
+    }
+
+    private boolean adopt(Fork fork, ForwardReply reply, Schema schema) {
+        ByteSlice delta = reply.delta();
+        if (delta == null) {
+            return false;
+        }
+        if (reply.results().isEmpty()) {
+            fork.discard(delta);
+            return false;
+        }
+        SessionFormat format = session.format();
+        if (!fork.adopt(delta, encoded -> new ForwardedDuplicate(encoded, schema, format))) {
+            return false;
+        }
+        transactions.adoptedLeaf(schema);
+        transactions.skipHiddenRowsTo(reply.hiddenRows());
+        return true;
+    }
+
+    private static List<KeyRange> rangesOf(List<Candidate> statements, Schema schema) {
+        Set<Long> seen = new HashSet<>();
+        List<KeyRange> ranges = new ArrayList<>();
+        for (Candidate statement : statements) {
+            for (TableDescriptor table : TableLeaders.tablesOf(statement.plan().physical())) {
+                if (seen.add(table.oid())) {
+                    ranges.addAll(
+                            Keys.ofTable(
+                                    Check.present(
+                                            schema.table(table.oid()),
+                                            "a plan's table is in its schema")));
+                }
+            }
+        }
+        return ranges;
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorate.sql.session.forward;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Network.CallResult;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Shortcut;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.plan.explain.PlanReport;
+import io.quorate.sql.row.Keys;
+import io.quorate.sql.session.forward.ForwardReply.Ending;
+import io.quorate.sql.session.runner.ForwardedResult;
+import io.quorate.sql.session.runner.SessionSequences;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.internal.LeafTransactions.Receipt;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Forwards a change that is its whole transaction. The other node commits it, together with a receipt that holds the reply.
+final class WholeForwarder {
+    private final ForwardingNode node;
+    private final SessionScope session;
+    private final SessionSequences sequences;
+    private final Requests requests;
+
+    WholeForwarder(
+            ForwardingNode node,
+            SessionScope session,
+            SessionSequences sequences,
+            Requests requests) {
+        this.node = node;
+        this.session = session;
+        this.sequences = sequences;
+        this.requests = requests;
+    }
+
+    /// Null if it did not commit and never will. Throws TRANSACTION_RESOLUTION_UNKNOWN if that cannot be found out.
+    @Nullable ForwardedResult run(
+            Candidate statement,
+            NodeId target,
+            Schema schema,
+            PlanReport.@Nullable Format explain) {
+        PhysicalPlan plan = statement.plan().physical();
+        boolean isOptimistic =
+                session.transactions().lockMode() == LockMode.OPTIMISTIC
+                        || (!plan.access().locksRows()
+                                && !statement.plan().contention().claimLockingRun()
+                                && node.env().allows(Shortcut.OPTIMISTIC_FIRST));
+        TableDescriptor table =
+                Check.present(
+                        schema.table(TableLeaders.tablesOf(plan).getFirst().oid()),
+                        "a plan's table is in its schema");
+        Receipt receipt = node.leaves().openReceipt(Keys.receiptsOf(table));
+        if (receipt == null) {
+            return null;
+        }
+        ForwardRequest request =
+                requests.of(
+                        schema,
+                        new ForwardRequest.Whole(receipt, isOptimistic),
+                        List.of(statement),
+                        sequences.state(schema),
+                        0,
+                        explain);
+        ForwardReply reply = replyOf(node.call(target, request, plan), request, receipt);
+        sequences.continueFrom(reply.sequences(), schema);
+        node.count(reply.results().size(), reply.results().isEmpty());
+        if (reply.results().isEmpty()) {
+            statement.noteReturned(reply.ending());
+            return null;
+        }
+        if (reply.ending() == Ending.COMMITTED) {
+            session.login().client().afterCommit();
+        }
+        return statement.resultOf(reply.results().getFirst(), target);
+    }
+
+    private ForwardReply replyOf(
+            CallResult<ForwardReply> result, ForwardRequest request, Receipt receipt) {
+        if (result instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)
+                && reply.ending() != Ending.UNKNOWN) {
+            node.leaves()
+                    .closeReceipt(
+                            receipt,
+                            reply.timestamp().equals(Timestamp.ZERO) ? null : reply.timestamp());
+            return reply;
+        }
+        if (result instanceof CallResult.NotSent) {
+            node.leaves().closeReceipt(receipt, null);
+            return ForwardReply.refusing(request, Ending.FAILED);
+        }
+        ByteSlice stored = node.leaves().resolve(receipt);
+        return stored == null
+                ? ForwardReply.refusing(request, Ending.FAILED)
+                : ForwardWire.decode(stored);
+    }
+}

@@ -1,0 +1,221 @@
+package io.quorate.tests.sim.locality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.tests.sim.SeedRunner;
+import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tests.sim.locality.Shop.Placement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// Random pipelines give the same rows, tags, errors and sequence values whether or not statements are forwarded.
+class ForwardedAnswersTest {
+    private static final int SEEDS = Boolean.getBoolean("quorate.full") ? 100 : 1;
+    private static final int REQUESTS = 150;
+
+    private static final List<String> TABLES = List.of("parent", "child", "heap", "late");
+
+    private static final String SCHEMA =
+            """
+            CREATE TABLE parent (id int PRIMARY KEY, code numeric UNIQUE, note text CHECK (note <> 'bad'), tags int[])
+            CREATE TABLE child (id serial PRIMARY KEY, parent int REFERENCES parent ON DELETE CASCADE ON UPDATE CASCADE, n int)
+            CREATE INDEX ON child (parent)
+            CREATE TABLE heap (n int, id int GENERATED ALWAYS AS IDENTITY (CACHE 7), at timestamptz)
+            CREATE TABLE late (id int PRIMARY KEY, parent int REFERENCES parent DEFERRABLE INITIALLY DEFERRED)
+            INSERT INTO parent SELECT i, i, 'first' FROM generate_series(0, 39, 2) i
+            INSERT INTO child (parent, n) SELECT i % 20 * 2, i FROM generate_series(1, 40) i
+            INSERT INTO heap (n) VALUES (0), (1)
+            INSERT INTO late VALUES (0, NULL), (1, NULL)
+            """;
+
+    /// Each `#` becomes a number below 40, and `@` one that is new.
+    private static final List<String> STATEMENTS =
+            """
+            INSERT INTO parent VALUES (@, @.0, 'new', ARRAY[#, NULL])
+            INSERT INTO parent VALUES (#, #.50, 'new') ON CONFLICT DO NOTHING RETURNING *
+            INSERT INTO parent VALUES (#, @) ON CONFLICT (id) DO UPDATE SET note = parent.note || '+' RETURNING note
+            INSERT INTO parent SELECT n, n, repeat('wide', 200) FROM generate_series(@00, @00 + 40) n
+            UPDATE parent SET note = 'n#' WHERE id = # RETURNING code, tags
+            UPDATE parent SET code = @ WHERE code = #
+            UPDATE parent SET note = left(note, 9) || '.' WHERE id > 40 AND id % 40 = #
+            DELETE FROM parent WHERE id = # AND code > 30
+            DELETE FROM parent WHERE id > 10000 AND id % 4 = # % 4
+            INSERT INTO child (parent, n) VALUES (NULL, #) RETURNING id
+            INSERT INTO child (parent, n) SELECT id, # FROM parent WHERE id BETWEEN # AND # ORDER BY id RETURNING id, parent
+            UPDATE child SET n = n + 1 WHERE id = # RETURNING n
+            UPDATE child SET n = n + 1 WHERE parent = #
+            DELETE FROM child WHERE n = #
+            INSERT INTO heap (n, at) VALUES (#, '2020-01-01 10:00') RETURNING id, at::text
+            SELECT n, id FROM heap WHERE n = #
+            SELECT count(*), sum(n), max(id) FROM child WHERE parent <= #
+            SELECT * FROM parent WHERE id = #
+            SELECT id FROM parent WHERE id BETWEEN # AND # ORDER BY id FOR UPDATE
+            SELECT id, lastval() FROM parent WHERE id = #
+            SELECT currval('child_id_seq'), current_setting('app.tenant', true), current_user FROM parent WHERE id = #
+            SELECT ROW(id, note), pg_backend_pid() > 0, set_config('app.tenant', 't#', false) FROM parent WHERE id = #
+            SELECT set_config('app.tenant', 't#', true) FROM parent WHERE id = #
+            INSERT INTO late VALUES (@, NULL)
+            """
+                    .lines()
+                    .toList();
+
+    /// These fail often.
+    private static final List<String> RISKY =
+            """
+            INSERT INTO parent VALUES (#, @)
+            INSERT INTO parent VALUES (@, #.00)
+            INSERT INTO child (parent, n) VALUES (#, 0) RETURNING id
+            UPDATE parent SET id = # WHERE id = #
+            UPDATE parent SET note = 'bad' WHERE id = #
+            SELECT 1 / (id % 4) FROM parent WHERE id = #
+            INSERT INTO late VALUES (@, #)
+            DELETE FROM late WHERE parent = #
+            SELECT missing FROM parent
+            """
+                    .lines()
+                    .toList();
+
+    private static final List<String> CONTROL =
+            """
+            BEGIN
+            BEGIN
+            BEGIN ISOLATION LEVEL REPEATABLE READ
+            BEGIN ISOLATION LEVEL SERIALIZABLE
+            BEGIN READ ONLY
+            COMMIT
+            COMMIT
+            COMMIT
+            ROLLBACK
+            SAVEPOINT s
+            SAVEPOINT s
+            SET transaction_mode = optimistic
+            SET transaction_mode = pessimistic
+            SET TimeZone = 'Asia/Tokyo'
+            SET LOCAL TimeZone = 'America/Lima'
+            """
+                    .lines()
+                    .toList();
+
+    @Test
+    void onAnotherNode() {
+        new SeedRunner("ForwardedAnswersTest#onAnotherNode", SEEDS)
+                .run(seed -> compare(seed, Placement.FAR));
+    }
+
+    @Test
+    void onScatteredTables() {
+        new SeedRunner("ForwardedAnswersTest#onScatteredTables", SEEDS)
+                .run(seed -> compare(seed, Placement.SCATTERED));
+    }
+
+    private static void compare(long seed, Placement placement) {
+        List<List<String>> requests = requests(new Random(seed));
+        try (Shop shop = Shop.empty(placement)) {
+            List<String> expected = run(shop, "off", requests, placement);
+            assertThat(shop.counter("quorate_sql_forwarded_total")).isZero();
+            List<String> actual = run(shop, "on", requests, placement);
+            for (int i = 0; i < expected.size(); i++) {
+                assertThat(actual.get(i))
+                        .as("after %s", expected.subList(Math.max(0, i - 12), i))
+                        .isEqualTo(expected.get(i));
+            }
+            assertThat(shop.counter("quorate_sql_forwarded_total")).isGreaterThan(REQUESTS / 10);
+        }
+    }
+
+    private static List<List<String>> requests(Random random) {
+        List<List<String>> requests = new ArrayList<>();
+        int fresh = 100;
+        for (int i = 0; i < REQUESTS; i++) {
+            List<String> request = new ArrayList<>();
+            if (random.nextInt(3) == 0) {
+                request.add(oneOf(CONTROL, random));
+            }
+            String template = oneOf(STATEMENTS, random);
+            for (int left = random.nextBoolean() ? 1 : 1 + random.nextInt(12); left > 0; left--) {
+                template = random.nextInt(4) == 0 ? oneOf(STATEMENTS, random) : template;
+                String chosen = random.nextInt(30) == 0 ? oneOf(RISKY, random) : template;
+                request.add(
+                        Pattern.compile("#")
+                                .matcher(chosen.replace("@", "" + ++fresh))
+                                .replaceAll(_ -> "" + random.nextInt(40)));
+            }
+            requests.add(request);
+        }
+        requests.add(List.of("COMMIT"));
+        TABLES.forEach(table ->
+                requests.add(List.of("SELECT * FROM " + table, "ADMIN CHECK TABLE " + table)));
+        return requests;
+    }
+
+    private static String oneOf(List<String> choices, Random random) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private static List<String> run(
+            Shop shop, String forwarding, List<List<String>> requests, Placement placement) {
+        String schema = "forwarding_" + forwarding;
+        shop.runElsewhere("CREATE SCHEMA " + schema);
+        shop.runElsewhere("SET search_path = " + schema);
+        SCHEMA.lines().forEach(shop::runElsewhere);
+        shop.place(TABLES.subList(0, 2), placement);
+        return shop.converse(sql -> {
+            sql.execute("SET search_path = " + schema);
+            sql.execute("SET statement_forwarding = " + forwarding);
+            List<String> transcript = new ArrayList<>();
+            requests.forEach(request -> send(sql, request, placement, transcript));
+            return transcript;
+        });
+    }
+
+    private static void send(
+            SqlConversation sql,
+            List<String> request,
+            Placement placement,
+            List<String> transcript) {
+        int before = transcript.size();
+        try {
+            sql.pipeline(
+                    request,
+                    (rows, tag) ->
+                            transcript.add(
+                                    request.get(transcript.size() - before)
+                                            + " => "
+                                            + tag
+                                            + rows.stream().map(Arrays::toString).toList()));
+        } catch (QuorateException error) {
+            transcript.add(
+                    request
+                            + " => "
+                            + error.code()
+                            + error.message()
+                            + error.detail()
+                            + error.position());
+            recover(sql);
+            if (placement == Placement.SCATTERED) {
+                // Values that were drawn for the statements after the error are lost.
+                int next = 10_000 * transcript.size();
+                sql.execute("DISCARD SEQUENCES");
+                sql.execute(
+                        "SELECT setval('child_id_seq', %d), setval('heap_id_seq', %d)"
+                                .formatted(next, next));
+            }
+        }
+    }
+
+    private static void recover(SqlConversation sql) {
+        try {
+            sql.pipeline(
+                    List.of(
+                            "ROLLBACK TO s",
+                            "SELECT 1 / (current_setting('transaction_read_only') = 'off')::int"));
+        } catch (QuorateException noSavepoint) {
+            sql.rollback();
+        }
+    }
+}
