@@ -11,6 +11,7 @@ import io.quorate.common.error.InternalErrors;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.plan.explain.PlanReport;
@@ -112,6 +113,9 @@ final class DelegateRun {
         transactions.clock().follow(request.transactionMicros(), request.statementMicros());
         transactions.skipHiddenRowsTo(request.hiddenRows());
         sequences.setMayDraw(!(request.scope() instanceof InLeaf scope && scope.hasSiblings()));
+        transactions
+                .deferred()
+                .setPartial(request.scope() instanceof InLeaf scope && scope.hasChecks());
         try {
             Ending ending = parts.attend(this::runAll);
             // Outside the delegate's own cancellation, this is that of the gateway.
@@ -220,6 +224,7 @@ final class DelegateRun {
         // Planning does not count, or a plan that is slow to make would never reach the cache.
         parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
         RowBytes rows = new RowBytes(columns);
+        DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
         long affectedRows;
         try (StatementResult result = parts.runner().run(statement, false, Forwarding.NONE)) {
             // A query with more rows than the client fetches has to stay open.
@@ -233,11 +238,14 @@ final class DelegateRun {
             affectedRows = result.affectedRows();
         }
         requireTransferable();
-        rowBytesLeft -= rows.length();
+        ByteSlice checks =
+                leaf == null ? ByteSlice.EMPTY : transactions.deferred().encodeSince(earlierChecks);
+        rowBytesLeft -= rows.length() + checks.length();
         return new Result(
                 affectedRows,
                 rows.count(),
                 rows.bytes(),
+                checks,
                 explain == null
                         ? null
                         : PlanReport.of(
@@ -258,9 +266,7 @@ final class DelegateRun {
         if (parts.session().schema().version() != request.schemaVersion()) {
             throw SchemaPin.schemaChanged();
         }
-        if (!parts.notices().take().isEmpty()
-                || (leaf != null
-                        && (!transactions.deferred().isEmpty() || leaf.bytes() > BYTES_MAX))) {
+        if (!parts.notices().take().isEmpty() || (leaf != null && leaf.bytes() > BYTES_MAX)) {
             throw GatewayOnly.error();
         }
     }

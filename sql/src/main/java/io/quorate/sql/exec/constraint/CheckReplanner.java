@@ -65,14 +65,14 @@ final class CheckReplanner {
         };
     }
 
-    private static TableKeys.Reference reference(ChangedTable table, long constraint) {
+    static TableKeys.Reference reference(ChangedTable table, long constraint) {
         return table.keys().references().stream()
                 .filter(each -> each.key().oid() == constraint)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static TableKeys.Dependent dependent(ChangedTable table, long constraint) {
+    static TableKeys.Dependent dependent(ChangedTable table, long constraint) {
         return table.keys().dependents().stream()
                 .filter(each -> each.key().oid() == constraint)
                 .findFirst()

@@ -1,6 +1,8 @@
 package io.quorate.sql.exec.constraint;
 
 import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.codec.ByteReader;
+import io.quorate.common.codec.ByteWriter;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.memory.MemoryAccount;
@@ -38,6 +40,9 @@ public final class DeferredChecks {
 
     private @Nullable Boolean allDeferred;
     private Map<Long, Boolean> deferred = Map.of();
+
+    /// Whether the transaction has further checks on another node.
+    private boolean isPartial;
 
     /// The pending checks and constraint modes at a savepoint.
     public static final class Mark {
@@ -80,6 +85,10 @@ public final class DeferredChecks {
 
     /// Whether a foreign key check is pending for the row with this key.
     boolean hasReferringRow(ByteSlice rowKey) {
+        if (isPartial) {
+            throw new QuorateException(
+                    ErrorCode.SERIALIZATION_FAILURE, "the pending checks are on the gateway");
+        }
         for (; indexed < pending.size(); indexed++) {
             if (pending.get(indexed) instanceof ConstraintChecks.Referring row) {
                 referringKeys.add(row.rowKey());
@@ -92,6 +101,7 @@ public final class DeferredChecks {
     public void clear() {
         memory.release();
         replace(new ArrayList<>());
+        isPartial = false;
         allDeferred = null;
         deferred = Map.of();
     }
@@ -100,9 +110,37 @@ public final class DeferredChecks {
         return pending.isEmpty();
     }
 
-    /// Whether no check is pending and SET CONSTRAINTS has changed nothing.
-    public boolean isInitial() {
-        return pending.isEmpty() && allDeferred == null && deferred.isEmpty();
+    /// Whether SET CONSTRAINTS has changed nothing.
+    public boolean hasDefaultModes() {
+        return allDeferred == null && deferred.isEmpty();
+    }
+
+    /// For a forwarded statement: until the transaction ends, one that has to know all pending checks fails.
+    public void setPartial(boolean hasOthersElsewhere) {
+        isPartial = hasOthersElsewhere;
+    }
+
+    /// The checks that were added since a mark, for [#addEncoded] on the gateway.
+    public ByteSlice encodeSince(Mark mark) {
+        if (mark.count == pending.size()) {
+            return ByteSlice.EMPTY;
+        }
+        ByteWriter out = new ByteWriter();
+        pending.subList(mark.count, pending.size())
+                .forEach(check -> PendingCodec.write(check, out));
+        return out.intoSlice();
+    }
+
+    /// @param plan of the statement that made them
+    public void addEncoded(ByteSlice encoded, PlanNode plan) {
+        if (encoded.length() > 0) {
+            Map<Long, PlanNode.ChangedTable> tables = PendingCodec.tablesOf(plan);
+            List<ConstraintChecks.Pending> checks = new ArrayList<>();
+            for (ByteReader in = new ByteReader(encoded); in.remaining() > 0; ) {
+                checks.add(PendingCodec.read(in, tables));
+            }
+            takeFrom(checks);
+        }
     }
 
     /// Whether checks are pending for rows of a table.

@@ -41,8 +41,8 @@ final class Batch {
     @Nullable Candidate check(Invocation invocation, CompiledPlan plan) {
         PhysicalPlan physical = planner.authorize(plan).physical();
         transactions.requireWritable(physical, physical.kind().name());
-        // A change may have to follow a pending check to another row.
-        return physical.writes() && !transactions.deferred().isInitial()
+
+        return physical.writes() && !transactions.deferred().hasDefaultModes()
                 ? null
                 : Candidate.of(invocation, plan, session.format());
     }

@@ -39,8 +39,13 @@ public record ForwardReply(
     }
 
     /// @param rows as [RowBytes] writes them
+    /// @param checks that a leaf has deferred
     public record Result(
-            long affectedRows, int rowCount, ByteSlice rows, @Nullable PlanReport report) {}
+            long affectedRows,
+            int rowCount,
+            ByteSlice rows,
+            ByteSlice checks,
+            @Nullable PlanReport report) {}
 
     /// Why there are no further results. Numbered by position on the wire.
     public enum Ending {

@@ -28,7 +28,8 @@ public record ForwardRequest(
     public sealed interface Scope {}
 
     /// @param hasSiblings whether it may use only the sequence values that it was given
-    public record InLeaf(ByteSlice seed, boolean hasSiblings) implements Scope {}
+    /// @param hasChecks whether the transaction has deferred checks
+    public record InLeaf(ByteSlice seed, boolean hasSiblings, boolean hasChecks) implements Scope {}
 
     /// One statement that commits.
     public record Whole(Receipt receipt, boolean isOptimistic) implements Scope {}

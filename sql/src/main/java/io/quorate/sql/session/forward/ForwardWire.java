@@ -62,10 +62,11 @@ public final class ForwardWire {
             out.putVarInt(request.hiddenRows());
             putSequences(request.sequences(), out);
             switch (request.scope()) {
-                case InLeaf(ByteSlice seed, boolean hasSiblings) -> {
+                case InLeaf(ByteSlice seed, boolean hasSiblings, boolean hasChecks) -> {
                     out.putBoolean(false);
                     out.putBytes(seed);
                     out.putBoolean(hasSiblings);
+                    out.putBoolean(hasChecks);
                 }
                 case Whole(Receipt receipt, boolean isOptimistic) -> {
                     out.putBoolean(true);
@@ -109,7 +110,7 @@ public final class ForwardWire {
                             ? new Whole(
                                     new Receipt(in.getBytes(), new Timestamp(in.getLong())),
                                     in.getBoolean())
-                            : new InLeaf(in.getBytes(), in.getBoolean()),
+                            : new InLeaf(in.getBytes(), in.getBoolean(), in.getBoolean()),
                     getList(
                             in,
                             () ->
@@ -152,6 +153,7 @@ public final class ForwardWire {
             out.putVarLong(result.affectedRows());
             out.putVarInt(result.rowCount());
             out.putBytes(result.rows());
+            out.putBytes(result.checks());
             PlanReport report = result.report();
             out.putBoolean(report != null);
             if (report != null) {
@@ -179,6 +181,7 @@ public final class ForwardWire {
             return new Result(
                     in.getVarLong(),
                     in.getVarInt(),
+                    in.getBytes(),
                     in.getBytes(),
                     in.getBoolean()
                             ? new PlanReport(

@@ -70,7 +70,7 @@ final class LeafForwarder {
             ForwardRequest request =
                     requests.of(
                             schema,
-                            new InLeaf(fork.seed(), false),
+                            new InLeaf(fork.seed(), false, !transactions.deferred().isEmpty()),
                             statements,
                             sequences.state(schema),
                             transactions.hiddenRows(),
@@ -98,7 +98,7 @@ final class LeafForwarder {
             }
             List<ForwardedResult> results = new ArrayList<>(reply.results().size());
             for (ForwardReply.Result result : reply.results()) {
-                results.add(statements.get(results.size()).resultOf(result, target));
+                results.add(accept(statements.get(results.size()), result, target));
             }
             if (results.size() < statements.size()) {
                 statements.get(results.size()).noteReturned(reply.ending());
@@ -131,7 +131,7 @@ final class LeafForwarder {
                 all.add(
                         requests.of(
                                 schema,
-                                new InLeaf(fork.seed(), true),
+                                new InLeaf(fork.seed(), true, true),
                                 List.of(statements.get(i)),
                                 new SequenceState(before.current(), before.lastOid(), drawn.get(i)),
                                 transactions.hiddenRows() + i * HIDDEN_ROWS_PER_SIBLING,
@@ -147,7 +147,7 @@ final class LeafForwarder {
                         break;
                     }
                     sequences.noteCurrent(reply.sequences());
-                    results.add(statement.resultOf(reply.results().getFirst(), node.env().node()));
+                    results.add(accept(statement, reply.results().getFirst(), node.env().node()));
                 }
             } finally {
                 replies.subList(results.size(), replies.size()).stream()
@@ -194,6 +194,11 @@ final class LeafForwarder {
             run.roundTrips().join();
         }
         return replies;
+    }
+
+    private ForwardedResult accept(Candidate statement, ForwardReply.Result result, NodeId ranOn) {
+        transactions.deferred().addEncoded(result.checks(), statement.plan().physical().root());
+        return statement.resultOf(result, ranOn);
     }
 
     private boolean adopt(Fork fork, ForwardReply reply, Schema schema) {

@@ -26,7 +26,7 @@ class ForwardedAnswersTest {
             CREATE TABLE child (id serial PRIMARY KEY, parent int REFERENCES parent ON DELETE CASCADE ON UPDATE CASCADE, n int)
             CREATE INDEX ON child (parent)
             CREATE TABLE heap (n int, id int GENERATED ALWAYS AS IDENTITY (CACHE 7), at timestamptz)
-            CREATE TABLE late (id int PRIMARY KEY, parent int REFERENCES parent DEFERRABLE INITIALLY DEFERRED)
+            CREATE TABLE late (id int PRIMARY KEY, parent int REFERENCES parent INITIALLY DEFERRED, rank int UNIQUE INITIALLY DEFERRED)
             INSERT INTO parent SELECT i, i, 'first' FROM generate_series(0, 39, 2) i
             INSERT INTO child (parent, n) SELECT i % 20 * 2, i FROM generate_series(1, 40) i
             INSERT INTO heap (n) VALUES (0), (1)
@@ -60,6 +60,8 @@ class ForwardedAnswersTest {
             SELECT ROW(id, note), pg_backend_pid() > 0, set_config('app.tenant', 't#', false) FROM parent WHERE id = #
             SELECT set_config('app.tenant', 't#', true) FROM parent WHERE id = #
             INSERT INTO late VALUES (@, NULL)
+            INSERT INTO late SELECT @, min(id), -@ FROM parent WHERE id >= #
+            UPDATE late SET id = -id, rank = -rank WHERE id % 7 = # % 7
             """
                     .lines()
                     .toList();
@@ -73,7 +75,7 @@ class ForwardedAnswersTest {
             UPDATE parent SET id = # WHERE id = #
             UPDATE parent SET note = 'bad' WHERE id = #
             SELECT 1 / (id % 4) FROM parent WHERE id = #
-            INSERT INTO late VALUES (@, #)
+            INSERT INTO late VALUES (@, #, # % 2)
             DELETE FROM late WHERE parent = #
             SELECT missing FROM parent
             """

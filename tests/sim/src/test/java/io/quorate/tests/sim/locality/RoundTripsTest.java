@@ -127,6 +127,29 @@ class RoundTripsTest {
     }
 
     @Test
+    void deferredChecksWaitOnlyAtTheCommit() {
+        far.ask(
+                "CREATE TABLE notes (id serial PRIMARY KEY, customer int REFERENCES customers INITIALLY DEFERRED)");
+        far.ask("SELECT * FROM notes");
+        far.runElsewhere("INSERT INTO notes (customer) VALUES (1)");
+        far.ask("BEGIN");
+        for (int customer : new int[] {2, 3, -1}) {
+            assertThat(
+                            far.measure(
+                                            List.of(
+                                                    List.of(
+                                                            "INSERT INTO notes (customer) VALUES ("
+                                                                    + customer
+                                                                    + ")")))
+                                    .counted())
+                    .isEqualTo(1);
+        }
+        far.ask("UPDATE notes SET id = -id");
+        assertThat(far.failureOf("COMMIT")).isEqualTo("23503");
+        far.ask("DROP TABLE notes");
+    }
+
+    @Test
     void aLateBatchOfALargeTransactionTakesOneHop() {
         far.ask("BEGIN");
         for (int batch = 0; batch < 20; batch++) {
