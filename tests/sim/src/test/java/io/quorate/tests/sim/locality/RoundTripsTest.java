@@ -130,7 +130,7 @@ class RoundTripsTest {
     void deferredChecksWaitOnlyAtTheCommit() {
         far.ask(
                 "CREATE TABLE notes (id serial PRIMARY KEY, customer int REFERENCES customers INITIALLY DEFERRED)");
-        far.ask("SELECT * FROM notes");
+        far.ask("SELECT * FROM notes, customers");
         far.runElsewhere("INSERT INTO notes (customer) VALUES (1)");
         far.ask("BEGIN");
         for (int customer : new int[] {2, 3, -1}) {
