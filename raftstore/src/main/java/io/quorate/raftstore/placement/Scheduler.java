@@ -69,7 +69,7 @@ final class Scheduler {
             plan.change(group, MemberChange.promote(learner.id));
         } else if (!replacesLeaver && group.leader.isDraining) {
             handOver(group, Reason.DECOMMISSION);
-        } else if (group.leaverFor(learner) == group.leader) {
+        } else if (!replacesLeaver && group.leaverFor(learner) == group.leader && hasHeir(group)) {
             handOver(group, Reason.REPLICA_MOVE);
         } else if (weakest != null
                 && (replacesLeaver
@@ -177,6 +177,10 @@ final class Scheduler {
     private void remove(PlannedGroup group, StoreTally node) {
         plan.release(group, node);
         plan.change(group, MemberChange.remove(node.id));
+    }
+
+    private static boolean hasHeir(PlannedGroup group) {
+        return group.voters.stream().anyMatch(node -> node != group.leader && node.isUsable);
     }
 
     /// False if no other voter can lead.

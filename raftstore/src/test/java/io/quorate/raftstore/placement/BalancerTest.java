@@ -114,6 +114,21 @@ class BalancerTest {
     }
 
     @Test
+    void groupsLeaveWhenAllTheirVotersAreDecommissioned() {
+        for (long seed = 0; seed < 10; seed++) {
+            ModelCluster cluster = new ModelCluster(seed);
+            cluster.addNodes(7, 1);
+            cluster.addGroups(6, 3, 0);
+            cluster.addGroups(6, 5, 0);
+            List.of(1, 2, 3).forEach(cluster::decommission);
+            cluster.converge();
+            assertThat(cluster.groups)
+                    .flatMap(group -> group.members().all())
+                    .allMatch(node -> node.value() > 3);
+        }
+    }
+
+    @Test
     void nodesOnOneHostKeepTheirLeadersTogether() {
         ModelCluster cluster = new ModelCluster(1);
         cluster.addNodes(5, 1);

@@ -117,6 +117,16 @@ final class LoadedCluster implements AutoCloseable {
         return cluster.everCounted("quorate_raftstore_placement_transfers_total");
     }
 
+    /// Until no leader has moved for 40 s, which is longer than a new leader must stay.
+    void awaitRest() {
+        long before = -1;
+        for (int tries = 0; tries < 6 && before != transfers(); tries++) {
+            before = transfers();
+            world.runFor(Duration.ofSeconds(40));
+        }
+        assertThat(transfers()).as("leaders come to rest: %s", this).isEqualTo(before);
+    }
+
     void awaitOneLeader(int seconds) {
         await("one node leads everything", seconds, () -> leaders().size() == 1);
     }

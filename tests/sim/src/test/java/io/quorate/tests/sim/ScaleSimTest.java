@@ -60,7 +60,10 @@ class ScaleSimTest {
             loaded.world.runFor(Duration.ofSeconds(30));
             loaded.awaitOneLeader(60);
             loaded.load(clients);
-            loaded.world.runFor(Duration.ofSeconds(limit == Limit.CPU ? 140 : 40));
+            loaded.world.runFor(Duration.ofSeconds(limit == Limit.CPU ? 100 : 40));
+            if (limit == Limit.CPU) {
+                loaded.awaitRest();
+            }
             long transfers = loaded.transfers();
             double twelve = loaded.commitsPerSecond(limit == Limit.CPU ? 60 : 20);
             System.out.printf(
