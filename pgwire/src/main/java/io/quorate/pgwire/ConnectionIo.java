@@ -14,7 +14,9 @@ import io.quorate.pgwire.message.FrontendMessage;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +29,9 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     /// Of waiting messages, as [InputMemory] counts them.
     private static final long WAITING_BYTES_MAX = 768 << 10;
+
+    /// Of the messages that a look ahead takes out of the waiting ones, counted likewise.
+    private static final long AHEAD_BYTES_MAX = 2 << 20;
 
     /// The JDK and Netty copy each write off the heap, so writes are no longer than this.
     private static final int WRITE_BYTES_MAX = 64 << 10;
@@ -73,10 +78,16 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
 
     private long arrivedBytes;
 
-    /// Of the batch in `taken`, and of the one before it, whose last message may still be running.
-    private long takenBytes;
+    /// The batches that are still counted: those in `taken`, and that of the running message.
+    private final Deque<Held> held = new ArrayDeque<>();
 
-    private long previousBytes;
+    private long heldBytes;
+
+    /// How many messages [#next] has returned.
+    private long consumed;
+
+    /// @param end the value of `consumed` after its last message
+    private record Held(long end, long bytes) {}
 
     /// The server ends the connection, and does not wait for a client that does not read.
     private volatile boolean isEnding;
@@ -119,12 +130,11 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         if (takenFrom == taken.size()) {
             taken.clear();
             takenFrom = 0;
-            previousBytes += takenBytes;
-            takenBytes = 0;
         }
-        if (previousBytes > 0) {
-            input.release(previousBytes);
-            previousBytes = 0;
+        while (!held.isEmpty() && held.getFirst().end() <= consumed) {
+            long bytes = held.removeFirst().bytes();
+            heldBytes -= bytes;
+            input.release(bytes);
         }
         if (taken.isEmpty()) {
             fetch(timeoutNanos);
@@ -133,7 +143,11 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
             taken.subList(0, takenFrom).clear();
             takenFrom = 0;
         }
-        return takenFrom == taken.size() ? null : taken.set(takenFrom++, CONSUMED);
+        if (takenFrom == taken.size()) {
+            return null;
+        }
+        consumed++;
+        return taken.set(takenFrom++, CONSUMED);
     }
 
     /// The next message if it is there already, without taking it.
@@ -141,9 +155,10 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         return peek(0, 0);
     }
 
-    /// The message that follows so many others, without taking any; null if it does not come in time.
+    /// The message that follows so many others, without taking any; null if it does not come in time, or those
+    /// before it are too large.
     @Nullable FrontendMessage peek(int skipped, long waitNanos) {
-        if (takenFrom + skipped == taken.size()) {
+        if (takenFrom + skipped == taken.size() && (skipped == 0 || heldBytes <= AHEAD_BYTES_MAX)) {
             fetch(waitNanos);
         }
         return takenFrom + skipped < taken.size() ? taken.get(takenFrom + skipped) : null;
@@ -155,8 +170,8 @@ final class ConnectionIo extends SimpleChannelInboundHandler<FrontendMessage> {
         }
         Batch batch = scratch.removeLast();
         taken.addAll(batch.messages());
-        previousBytes += takenBytes;
-        takenBytes = batch.bytes();
+        held.add(new Held(consumed + taken.size() - takenFrom, batch.bytes()));
+        heldBytes += batch.bytes();
         if (waitingBytes.addAndGet(-batch.bytes()) <= waitingBytesMax() / 2
                 && !channel.config().isAutoRead()) {
             channel.config().setAutoRead(true);

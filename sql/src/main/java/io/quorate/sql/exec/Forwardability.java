@@ -3,8 +3,9 @@ package io.quorate.sql.exec;
 import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.cast.TypedLiteral;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /// Whether a plan's statement may run on another node, and is worth sending there.
 public final class Forwardability {
@@ -19,7 +20,7 @@ public final class Forwardability {
     private final boolean isSuited;
     private final AtomicInteger pausedRuns = new AtomicInteger();
     private volatile int pause = 1;
-    private volatile @Nullable SessionFormat boundWith;
+    private volatile List<TypedLiteral> literals = List.of();
 
     Forwardability(PhysicalPlan plan) {
         isSuited =
@@ -34,20 +35,25 @@ public final class Forwardability {
                 || PhysicalPlan.partsOf(node).stream().anyMatch(Forwardability::hasStages);
     }
 
-    /// A literal was read with the session's settings or clock. Another node reads it alike only while these are the same.
-    public void requireFormat(SessionFormat format) {
-        boundWith = format;
+    /// @param typed the plan's constants that were read with the session's settings or clock
+    public void setLiterals(List<TypedLiteral> typed) {
+        literals = typed;
     }
 
-    public boolean requiresFormat() {
-        return boundWith != null;
+    /// Whether the statement's text still stands for the plan's constants.
+    public boolean readsAlike(SessionFormat format) {
+        for (TypedLiteral literal : literals) {
+            if (!literal.readsAlike(format)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Whether this run should be forwarded; counts it.
     public boolean claimRun(SessionFormat format) {
-        SessionFormat needed = boundWith;
         return isSuited
-                && (needed == null || needed.equals(format))
+                && readsAlike(format)
                 && !(pausedRuns.get() > 0 && pausedRuns.getAndDecrement() > 0);
     }
 

@@ -145,14 +145,18 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
         return holds.containsKey(new Key(tag, mode));
     }
 
-    /// Whether it holds no advisory lock, and no table lock that conflicts with those of ordinary statements.
+    /// Whether it holds no table lock that conflicts with those of ordinary statements.
     public boolean holdsOnlyWeakTableLocks() {
         for (Key key : holds.keySet()) {
-            if (key.tag().space() != LockSpace.TABLES || !key.mode().isWeak()) {
+            if (key.tag().space() == LockSpace.TABLES && !key.mode().isWeak()) {
                 return false;
             }
         }
         return true;
+    }
+
+    public boolean holdsAdvisoryLocks() {
+        return advisory.holds > 0;
     }
 
     /// Undoes one lock of [Scope#SESSION]; false if there is none.
@@ -176,6 +180,11 @@ public final class SessionLocks implements LocalClaim.Owner, AutoCloseable {
     /// only a read at a later timestamp shuts out.
     public void fence() {
         cluster.fence();
+    }
+
+    /// As [#fence], for locks that were granted to another node.
+    public void fenceRemote() {
+        cluster.oracle().next();
     }
 
     /// How many requests went to the host. Only such a request can have waited for a schema change.

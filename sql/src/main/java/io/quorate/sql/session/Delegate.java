@@ -17,8 +17,12 @@ final class Delegate implements AutoCloseable {
     /// Of prepared statements that it keeps.
     private static final int KEPT_MAX = 64;
 
+    /// Of their texts together, which count as session state while the delegate is idle.
+    private static final int KEPT_CHARACTERS_MAX = 64 << 10;
+
     private final SessionParts parts;
     private final Deque<String> kept = new ArrayDeque<>();
+    private int keptCharacters;
 
     Delegate(Services services, SessionLogin login, SessionKey key) {
         Map<String, String> settings = new TreeMap<>(key.settings());
@@ -36,9 +40,10 @@ final class Delegate implements AutoCloseable {
     StatementHandle prepare(ForwardRequest.Call call) {
         String name = call.parameterTypes() + call.sql();
         StatementHandle handle = parts.named().find(name);
-        if (handle != null) {
+        if (handle != null && readsAlike(handle)) {
             return handle;
         }
+        forget(name);
         parts.memory().endStatements();
         handle =
                 parts.statements()
@@ -49,27 +54,36 @@ final class Delegate implements AutoCloseable {
         if (handle == null) {
             throw GatewayOnly.error();
         }
-        // The node's cache finds the others. A literal that depends on the clock is read anew each
-        // time.
-        if (!handle.parameters().isEmpty()
-                && !parts.statements()
-                        .planner()
-                        .genericPlanOf(handle, parts.session().schema())
-                        .forwardability()
-                        .requiresFormat()) {
-            if (kept.size() == KEPT_MAX) {
-                parts.named().remove(kept.removeFirst());
+        // The node's cache finds the others.
+        if (!handle.parameters().isEmpty() || handle.hasOtherSource()) {
+            while (kept.size() == KEPT_MAX
+                    || (!kept.isEmpty() && keptCharacters + name.length() > KEPT_CHARACTERS_MAX)) {
+                forget(kept.getFirst());
             }
-            parts.named().add(name, handle, "", 0, handle.known() == null);
+            parts.named().add(name, handle, "", 0, handle.hasOtherSource());
             kept.add(name);
+            keptCharacters += name.length();
         }
         return handle;
     }
 
+    /// The gateway's literals have the values that their text has now.
+    private boolean readsAlike(StatementHandle handle) {
+        return parts.statements()
+                .planner()
+                .genericPlanOf(handle, parts.session().schema())
+                .forwardability()
+                .readsAlike(parts.session().format());
+    }
+
     /// After an error: a plan may no longer have the columns that it was prepared with.
     void forget(ForwardRequest.Call call) {
-        String name = call.parameterTypes() + call.sql();
+        forget(call.parameterTypes() + call.sql());
+    }
+
+    private void forget(String name) {
         if (kept.remove(name)) {
+            keptCharacters -= name.length();
             parts.named().remove(name);
         }
     }

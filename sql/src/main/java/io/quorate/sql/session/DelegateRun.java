@@ -223,6 +223,9 @@ final class DelegateRun {
                         && !leader.equals(node);
         // Planning does not count, or a plan that is slow to make would never reach the cache.
         parts.cancels().limit(request.limitMillis() * NANOS_PER_MILLI);
+        if (request.holdsAdvisoryLocks() && results.isEmpty()) {
+            transactions.locks().fenceRemote();
+        }
         RowBytes rows = new RowBytes(columns);
         DeferredChecks.Mark earlierChecks = transactions.deferred().mark();
         long affectedRows;

@@ -95,7 +95,6 @@ public final class Coercer {
             return null;
         }
         if (expr instanceof Constant constant && isUnknown(expr)) {
-            binding.literals().read(type, coercion);
             Constant typed =
                     new Constant(
                             Errors.at(
@@ -104,6 +103,7 @@ public final class Coercer {
                                             coercion.apply(
                                                     constant.value(), binding.context().format())),
                             type);
+            binding.literals().read(constant.value(), coercion, typed);
             binding.record(found -> found.typed(constant, typed));
             return typed;
         }

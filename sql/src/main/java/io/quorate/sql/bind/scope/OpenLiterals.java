@@ -6,7 +6,10 @@ import io.quorate.sql.type.Coercion;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.cast.TypedLiteral;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class OpenLiterals {
     private final int[] starts;
     private final @Nullable Hole[] holes;
+    private final List<TypedLiteral> typed = new ArrayList<>(0);
     private int closings;
     private boolean readsSession;
-    private boolean readsFormat;
     private boolean isAmbiguous;
 
     /// How a literal's value is read from its text.
@@ -34,6 +37,11 @@ public final class OpenLiterals {
         /// The value of a string. Throws what its type refuses it with.
         public @Nullable Object read(String text, SessionFormat format) {
             return coercion == null ? text : coercion.apply(text, format);
+        }
+
+        /// Whether settings, the clock or the schema may decide its value.
+        public boolean readsSession() {
+            return coercion != null && coercion.dependsOnSession() && !isPlain(type.kind());
         }
     }
 
@@ -59,9 +67,9 @@ public final class OpenLiterals {
         return readsSession;
     }
 
-    /// As [#readsSession], but for the names of objects, which the schema and the search path decide.
-    public boolean readsFormat() {
-        return readsFormat;
+    /// The literals behind [#readsSession], without the names of objects, which the schema and the search path decide.
+    public List<TypedLiteral> typed() {
+        return List.copyOf(typed);
     }
 
     /// Whether one literal was taken for values of two types.
@@ -117,11 +125,17 @@ public final class OpenLiterals {
         return new Expr.Parameter(parameter.index(), type);
     }
 
-    /// A string that stays closed is read as a value of a type.
-    public void read(SqlType type, Coercion coercion) {
-        boolean depends = coercion.dependsOnSession() && !isPlain(type.kind());
-        readsSession |= depends;
-        readsFormat |= depends && type.kind() != TypeKind.OID;
+    /// A string that stays closed was read as a constant.
+    ///
+    /// @param text null for NULL
+    public void read(@Nullable Object text, Coercion coercion, Expr.Constant constant) {
+        TypeKind kind = constant.type().kind();
+        if (text != null && coercion.dependsOnSession() && !isPlain(kind)) {
+            readsSession = true;
+            if (kind != TypeKind.OID) {
+                typed.add(new TypedLiteral(text, coercion, constant.value()));
+            }
+        }
     }
 
     /// Whether the text of the type's values means the same whatever the settings.

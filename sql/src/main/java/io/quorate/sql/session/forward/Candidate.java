@@ -31,6 +31,7 @@ record Candidate(StatementHandle handle, CompiledPlan plan, ForwardRequest.Call 
                 || (isQuery && physical.writes() && invocation.rowsMax() > 0)
                 || !areSupported(parameters)
                 || !areSupported(columns)
+                || !handle.readsAlike(format)
                 || !plan.forwardability().claimRun(format)) {
             return null;
         }

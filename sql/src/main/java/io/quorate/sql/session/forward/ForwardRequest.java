@@ -19,6 +19,7 @@ public record ForwardRequest(
         long transactionMicros,
         long statementMicros,
         long limitMillis,
+        boolean holdsAdvisoryLocks,
         int hiddenRows,
         SequenceState sequences,
         Scope scope,

@@ -59,6 +59,7 @@ public final class ForwardWire {
             out.putLong(request.transactionMicros());
             out.putLong(request.statementMicros());
             out.putVarLong(request.limitMillis());
+            out.putBoolean(request.holdsAdvisoryLocks());
             out.putVarInt(request.hiddenRows());
             putSequences(request.sequences(), out);
             switch (request.scope()) {
@@ -104,6 +105,7 @@ public final class ForwardWire {
                     in.getLong(),
                     in.getLong(),
                     in.getVarLong(),
+                    in.getBoolean(),
                     in.getVarInt(),
                     getSequences(in),
                     in.getBoolean()

@@ -1,7 +1,9 @@
 package io.quorate.sql.session.forward;
 
+import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
+import io.quorate.common.env.Clock;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
@@ -34,6 +36,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -208,8 +211,11 @@ public final class Forwarder implements TransactionListener {
             NodeId leader,
             Schema schema,
             PlanReport.@Nullable Format explain) {
-        // Queued notifications commit with the statement.
-        return transactions.channels().mark() == 0 && node.env().allows(Shortcut.FORWARD_COMMIT)
+        // Queued notifications commit with the statement, and only within the lease of advisory
+        // locks.
+        return transactions.channels().mark() == 0
+                        && !transactions.locks().holdsAdvisoryLocks()
+                        && node.env().allows(Shortcut.FORWARD_COMMIT)
                 ? wholes.run(statement, leader, schema, explain)
                 : null;
     }
@@ -307,8 +313,13 @@ public final class Forwarder implements TransactionListener {
             int countMax,
             Predicate<PhysicalPlan> isWanted,
             Schema schema) {
+        // Waiting for them and planning them counts against the first one's timeout.
+        Clock clock = node.env().clock();
+        long untilNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(requests.limitMillis());
         try {
-            while (batch.statements().size() < countMax && following.hasNext()) {
+            while (batch.statements().size() < countMax
+                    && clock.nanos() - untilNanos < 0
+                    && following.hasNext()) {
                 Candidate next = candidateOf(following.next(), batch, isWanted, schema);
                 if (next == null || !batch.add(next)) {
                     return;
@@ -322,13 +333,17 @@ public final class Forwarder implements TransactionListener {
 
     private @Nullable Candidate candidateOf(
             Upcoming upcoming, Batch batch, Predicate<PhysicalPlan> isWanted, Schema schema) {
+        long bytes = upcoming.sql().length();
+        for (ByteSlice value : upcoming.values()) {
+            bytes += value == null ? 0 : value.length();
+        }
+        if (bytes > Candidate.BYTES_MAX) {
+            return null;
+        }
         StatementHandle handle =
                 upcoming.prepared() instanceof StatementHandle prepared
                         ? prepared
-                        : upcoming.sql().length() > Candidate.BYTES_MAX
-                                ? null
-                                : statements.prepare(
-                                        upcoming.sql(), upcoming.parameterTypes(), false);
+                        : statements.prepare(upcoming.sql(), upcoming.parameterTypes(), false);
         CompiledPlan plan =
                 handle == null ? null : statements.planner().validPlanOf(handle, schema);
         if (handle == null

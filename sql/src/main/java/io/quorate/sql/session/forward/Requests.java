@@ -45,6 +45,14 @@ final class Requests {
         return encodedKey;
     }
 
+    /// How long an attempt may take, and again the look-ahead before it.
+    long limitMillis() {
+        long timeoutMillis = session.settings().forStatements().timeoutMillis();
+        return timeoutMillis == 0
+                ? LIMIT_MILLIS
+                : Math.clamp(timeoutMillis / TIMEOUT_PARTS, 1, LIMIT_MILLIS);
+    }
+
     ForwardRequest of(
             Schema schema,
             ForwardRequest.Scope scope,
@@ -53,7 +61,6 @@ final class Requests {
             int hiddenRows,
             PlanReport.@Nullable Format explain) {
         SessionClock clock = session.transactions().clock();
-        long timeoutMillis = session.settings().forStatements().timeoutMillis();
         List<ForwardRequest.Call> calls = new ArrayList<>(statements.size());
         statements.forEach(statement -> calls.add(statement.call()));
         return new ForwardRequest(
@@ -61,9 +68,8 @@ final class Requests {
                 schema.version(),
                 clock.transactionMicros(),
                 clock.statementMicros(),
-                timeoutMillis == 0
-                        ? LIMIT_MILLIS
-                        : Math.clamp(timeoutMillis / TIMEOUT_PARTS, 1, LIMIT_MILLIS),
+                limitMillis(),
+                session.transactions().locks().holdsAdvisoryLocks(),
                 hiddenRows,
                 sequences,
                 scope,

@@ -32,7 +32,8 @@ public record RowStatements(SessionScope session, CachedPlans cache, StatementPl
         if (mayBePrepare
                 && statement instanceof UtilityStatement.Prepare prepare
                 && StatementKinds.hasPlan(prepare.statement())) {
-            return planner.prepare(sql, prepare.statement(), session.typesOf(declared));
+            return planner.prepare(sql, prepare.statement(), session.typesOf(declared))
+                    .withSource(sql);
         }
         return StatementKinds.hasPlan(statement)
                 ? planner.prepareAndCache(sql, statement, declared, cache)

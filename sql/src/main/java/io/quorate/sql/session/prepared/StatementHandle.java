@@ -14,7 +14,9 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.session.plancache.CachedPlan;
 import io.quorate.sql.session.plancache.PlanChoice;
 import io.quorate.sql.session.plancache.PlanSpace;
+import io.quorate.sql.session.plancache.SessionLiterals;
 import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -33,6 +35,10 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     private List<ResultColumn> columns;
     private final @Nullable Object[] literals;
     private @Nullable CachedPlan known;
+
+    /// Null unless the plan takes `literals` that depend on the session.
+    private @Nullable SessionLiterals sessionLiterals;
+
     private List<SqlType> parameterTypes = List.of();
 
     // Made when first asked for.
@@ -107,6 +113,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
                         literals);
         handle.planned(plan, session.searchPath());
         handle.planBytes = known.bytes();
+        handle.sessionLiterals = SessionLiterals.of(text, known, literals, session.schema());
         return handle;
     }
 
@@ -162,7 +169,7 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         planBytes = PlanSpace.planBytes();
         dropped = null;
         bound = null;
-
+        sessionLiterals = null;
         plannedPath = searchPath;
         parameterTypes = newPlan.physical().parameterTypes();
         parameterOids = null;
@@ -174,7 +181,10 @@ public final class StatementHandle implements Prepared, ScriptStatement {
             plan = dropped.get();
             dropped = null;
         }
-        return plan != null && plan.reads().holdIn(schema) && plannedPath.equals(searchPath)
+        return plan != null
+                        && plan.reads().holdIn(schema)
+                        && plannedPath.equals(searchPath)
+                        && (sessionLiterals == null || sessionLiterals.holdIn(schema))
                 ? plan
                 : null;
     }
@@ -262,6 +272,11 @@ public final class StatementHandle implements Prepared, ScriptStatement {
         return literals;
     }
 
+    /// Whether its text still stands for [#literals].
+    public boolean readsAlike(SessionFormat format) {
+        return sessionLiterals == null || sessionLiterals.readAlike(format);
+    }
+
     @Override
     public String text() {
         return text;
@@ -271,6 +286,11 @@ public final class StatementHandle implements Prepared, ScriptStatement {
     public StatementHandle withSource(String sql) {
         source = sql;
         return this;
+    }
+
+    /// Whether it is part of another statement's text, so that its tree cannot be parsed again.
+    public boolean hasOtherSource() {
+        return source != null;
     }
 
     /// The SQL from which another node can prepare it: its own, or a PREPARE.

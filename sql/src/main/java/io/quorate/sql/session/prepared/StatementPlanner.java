@@ -202,9 +202,7 @@ public final class StatementPlanner {
                                         planner().plan(bound.statement()),
                                         bound.privileges(),
                                         recorded.reads()));
-        if (literals.readsFormat()) {
-            plan.forwardability().requireFormat(session.format());
-        }
+        plan.forwardability().setLiterals(literals.typed());
         return plan;
     }
 

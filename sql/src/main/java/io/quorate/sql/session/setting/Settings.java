@@ -326,6 +326,7 @@ public final class Settings {
             memory.grow(ENTRY_BYTES + bytesOf(name));
             valueBytes += ENTRY_BYTES + bytesOf(name);
             values.put(key(name), "");
+            forDelegate = null;
         }
         return new SettingDefinition(name, "", Effect.APPLIED, ValueRule.Input::value);
     }

@@ -3,15 +3,19 @@ package io.quorate.tests.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients that change the schema at the same time.
 @ExtendWith(ClusterExtension.class)
@@ -67,6 +71,29 @@ class SchemaChangesTest {
                     connection.commit();
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'made_again'", "('{made_again}'::regclass[])[1]"})
+    void aPreparedStatementFindsASequenceThatWasMadeAgain(String name) throws SQLException {
+        String sql = "SELECT nextval(" + name + ") + %d";
+        try (Connection connection = cluster.connect(Map.of("prepareThreshold", "1"));
+                Connection other = cluster.connect();
+                PreparedStatement next = connection.prepareStatement(sql.formatted(0))) {
+            Rows.execute(
+                    connection,
+                    "DROP SEQUENCE IF EXISTS made_first, made_again; CREATE SEQUENCE made_again");
+            // The plan cache learns the text without its literals.
+            for (int i = 1; i <= 3; i++) {
+                Rows.query(connection, sql.formatted(i));
+            }
+            assertThat(Rows.all(next.executeQuery())).containsExactly("4");
+            Rows.execute(
+                    other,
+                    "ALTER SEQUENCE made_again RENAME TO made_first",
+                    "CREATE SEQUENCE made_again START 100");
+            assertThat(Rows.all(next.executeQuery())).containsExactly("100");
         }
     }
 }

@@ -7,6 +7,8 @@ import io.quorate.tests.sim.locality.Shop.Placement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -163,6 +165,36 @@ class RoundTripsTest {
             assertThat(far.measure(List.of(inserts)).counted()).as("batch %d", batch).isEqualTo(1);
         }
         far.ask("ROLLBACK");
+    }
+
+    @Test
+    void aSlowPipelineDoesNotUseUpItsFirstStatementsTimeout() {
+        List<String> trickling =
+                new AbstractList<>() {
+                    private int arrived;
+
+                    @Override
+                    public String get(int index) {
+                        for (; arrived <= index; arrived++) {
+                            far.pause(Duration.ofMillis(2));
+                        }
+                        return "SELECT count(*) FROM orders WHERE customer = 7";
+                    }
+
+                    @Override
+                    public int size() {
+                        return 100;
+                    }
+                };
+        far.measure(List.of(List.of("SELECT count(*) FROM orders")));
+        long before = far.counter("quorate_sql_forwarded_total");
+        List<?> answers =
+                far.converse(sql -> {
+                    sql.execute("SET statement_timeout = '100ms'");
+                    return sql.pipeline(trickling);
+                });
+        assertThat(answers).hasSize(100);
+        assertThat(far.counter("quorate_sql_forwarded_total")).isGreaterThan(before + 50);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.quorate.tests.sim.locality;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.error.QuorateException;
@@ -129,6 +130,11 @@ final class Shop implements AutoCloseable {
                         return work.apply(sql);
                     }
                 });
+    }
+
+    /// Lets time pass inside [#converse].
+    void pause(Duration time) {
+        Cancellation.sleep(client.env(), time.toNanos());
     }
 
     private NodeId gateway() {
