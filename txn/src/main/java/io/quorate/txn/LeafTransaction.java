@@ -32,6 +32,10 @@ final class LeafTransaction implements LeafTransactions.Leaf {
     private final TransactionParts parts;
     private final @Nullable ReadSet lookups;
     private final Mark seeded;
+
+    /// Whether the root had a start, so that a region cannot tell the root's locks from the leaf's.
+    private final boolean sharesStart;
+
     private Mark checkpoint;
 
     private record Mark(int writes, TransactionLocks.Mark locks) {}
@@ -56,6 +60,7 @@ final class LeafTransaction implements LeafTransactions.Leaf {
         }
         transaction.markStatement();
         Timestamp start = seed.start();
+        sharesStart = start != null;
         if (start != null) {
             parts.lifetime()
                     .startAt(
@@ -121,8 +126,9 @@ final class LeafTransaction implements LeafTransactions.Leaf {
     @Override
     public void abandon() {
         checkpoint = seeded;
-        parts.buffer().rollbackTo(seeded.writes());
-        parts.locks().rollbackTo(seeded.locks(), parts.lifetime().startedAt(), _ -> {});
+        if (!sharesStart) {
+            parts.locks().rollbackTo(seeded.locks(), parts.lifetime().startedAt(), _ -> {});
+        }
     }
 
     @Override

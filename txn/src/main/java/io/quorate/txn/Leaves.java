@@ -17,13 +17,17 @@ import io.quorate.txn.call.Backoff;
 import io.quorate.txn.internal.LeafTransactions;
 import io.quorate.txn.leaf.ReceiptSlots;
 import io.quorate.txn.leaf.Seed;
+import io.quorate.txn.lock.KeepAlive;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The [LeafTransactions] of a node.
 final class Leaves implements LeafTransactions {
-    /// How long an outcome is asked for: an election, and the time to live of a dead coordinator's locks.
+    /// How long an outcome is asked for: enough for an election.
     private static final long RESOLVE_NANOS = 15_000_000_000L;
+
+    /// The same while the receipt is locked: a dead coordinator's last heartbeat has to run out.
+    private static final long LOCKED_NANOS = RESOLVE_NANOS + KeepAlive.TTL_MILLIS * 1_000_000;
 
     private static final long BACKOFF_FIRST_NANOS = 2_000_000;
     private static final long BACKOFF_MAX_NANOS = 200_000_000;
@@ -115,7 +119,8 @@ final class Leaves implements LeafTransactions {
     /// Asks as any other transaction would, since the coordinator may be alive. A missing primary is rolled back, which stops
     /// a late prewrite.
     private @Nullable ByteSlice awaitOutcome(Receipt receipt) {
-        long deadline = services.env().clock().nanos() + RESOLVE_NANOS;
+        long beganNanos = services.env().clock().nanos();
+        long limitNanos = RESOLVE_NANOS;
         Backoff backoff = new Backoff(services.env(), BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
         String why;
         do {
@@ -129,12 +134,13 @@ final class Leaves implements LeafTransactions {
                 if (result != null) {
                     return result;
                 }
+                limitNanos = outcome == Outcome.IN_PROGRESS ? LOCKED_NANOS : limitNanos;
                 why = "the node that runs it does not answer";
             } catch (QuorateException unreachable) {
                 why = unreachable.message();
             }
             backoff.pause();
-        } while (services.env().clock().nanos() - deadline < 0);
+        } while (services.env().clock().nanos() - beganNanos < limitNanos);
         throw new OutcomeToken(receipt.start(), receipt.key()).unknown(why);
     }
 

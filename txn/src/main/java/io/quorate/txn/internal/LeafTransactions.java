@@ -78,7 +78,8 @@ public interface LeafTransactions {
         /// The writes and locks up to the last checkpoint, and the keys that were locked after it.
         ByteSlice delta(Function<DuplicateError, ByteSlice> duplicates);
 
-        /// The root no longer waits for the delta: releases the leaf's locks.
+        /// The root may have gone on without the delta, so no statement counts. Releases the leaf's locks only if it drew its
+        /// own start: otherwise the root may hold the same locks by now.
         void abandon();
 
         /// The last timestamp that its node has drawn.

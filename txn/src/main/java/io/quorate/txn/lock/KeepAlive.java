@@ -22,6 +22,9 @@ public final class KeepAlive {
     /// the oracle's leader may move time.
     public static final long FIRST_TTL_MILLIS = 3_000;
 
+    /// The life of a lock after a heartbeat.
+    public static final long TTL_MILLIS = 20_000;
+
     /// A transaction that is older gets no more time: it may never commit.
     public static final long AGE_MILLIS_MAX = 3_600_000;
 
@@ -29,7 +32,6 @@ public final class KeepAlive {
     private static final long TICK_NANOS = 500 * NANOS_PER_MILLI;
     private static final long FIRST_BEAT_NANOS = 1_000 * NANOS_PER_MILLI;
     private static final long BEAT_NANOS = 10_000 * NANOS_PER_MILLI;
-    private static final long TTL_MILLIS = 20_000;
     private static final long CALL_NANOS = 5_000 * NANOS_PER_MILLI;
 
     private final RegionCalls calls;

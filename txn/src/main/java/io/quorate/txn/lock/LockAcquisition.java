@@ -287,6 +287,8 @@ final class LockAcquisition {
                     throw Conflicts.rolledBack("it was silent for too long", false);
             case KeyError.TooOld _ -> throw Conflicts.rolledBack("it is too old", false);
             case KeyError.PessimisticLockNotFound _ -> throw Conflicts.lostLock();
+            case KeyError.Committed _ when table.isBorrowed() ->
+                    throw Conflicts.rolledBack("it has ended without this statement", false);
             case KeyError.Committed _,
                     KeyError.CommitTooEarly _,
                     KeyError.CommitTooLate _,

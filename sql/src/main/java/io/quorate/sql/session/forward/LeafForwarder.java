@@ -2,6 +2,7 @@ package io.quorate.sql.session.forward;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Network.CallResult;
 import io.quorate.common.env.NodeId;
 import io.quorate.common.env.Promise;
@@ -11,6 +12,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.explain.PlanReport;
 import io.quorate.sql.row.Keys;
 import io.quorate.sql.sequence.SequenceCache.Values;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class LeafForwarder {
     /// How many rows without a primary key a sibling can number before it meets the next one's.
     private static final int HIDDEN_ROWS_PER_SIBLING = 64;
+
+    /// How long a cancelled statement waits to hear which locks it has taken.
+    private static final long CANCEL_WAIT_NANOS = 250_000_000;
 
     private final ForwardingNode node;
     private final SessionScope session;
@@ -77,8 +82,11 @@ final class LeafForwarder {
                             explain);
             CompiledPlan first = statements.getFirst().plan();
             long askedNanos = node.env().clock().bootNanos();
-            if (!(node.call(target, request, first.physical())
-                    instanceof CallResult.Answered<ForwardReply>(ForwardReply reply))) {
+            CallResult<ForwardReply> called =
+                    sharesLocks(root, statements)
+                            ? callForLocks(target, request, first.physical(), fork)
+                            : node.call(target, request, first.physical());
+            if (!(called instanceof CallResult.Answered<ForwardReply>(ForwardReply reply))) {
                 node.count(0, true);
                 return List.of();
             }
@@ -106,6 +114,29 @@ final class LeafForwarder {
             node.count(results.size(), false);
             return results;
         }
+    }
+
+    /// Whether the leaf may take locks under the root's start, which only the root can release.
+    private static boolean sharesLocks(Transaction root, List<Candidate> statements) {
+        return root.startedAt() != null
+                && !root.isOptimistic()
+                && statements.stream().anyMatch(each -> each.plan().physical().writes());
+    }
+
+    /// After a cancel it still waits briefly for the reply, and discards it.
+    private CallResult<ForwardReply> callForLocks(
+            NodeId target, ForwardRequest request, PhysicalPlan plan, Fork fork) {
+        Promise<CallResult<ForwardReply>> result = new Promise<>();
+        if (Cancellation.seeThrough(
+                node.env(), "forward", () -> result.complete(node.call(target, request, plan)))) {
+            return result.await();
+        }
+        Cancellation.ignore(() -> result.await(node.env(), CANCEL_WAIT_NANOS));
+        if (result.peek() instanceof CallResult.Answered<ForwardReply>(ForwardReply reply)
+                && reply.delta() != null) {
+            fork.discard(reply.delta());
+        }
+        throw Cancellation.error();
     }
 
     /// At the same time, each in a leaf on this node, so that their requests to the regions overlap. They read one snapshot,

@@ -1,0 +1,385 @@
+package io.quorate.tests.sim.locality;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.common.bytes.ByteSlice;
+import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
+import io.quorate.common.env.Promise;
+import io.quorate.common.error.QuorateException;
+import io.quorate.region.SplitConfig;
+import io.quorate.region.api.KeyRange;
+import io.quorate.region.api.RowLock;
+import io.quorate.sim.DiskSpeed;
+import io.quorate.sim.LinkQuality;
+import io.quorate.sim.SimWorld;
+import io.quorate.tests.sim.Cluster;
+import io.quorate.tests.sim.Engines;
+import io.quorate.tests.sim.SqlConversation;
+import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.api.GarbageConfig;
+import io.quorate.txn.api.Isolation;
+import io.quorate.txn.api.LockMode;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.TransactionOptions;
+import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.LeafTransactions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Forwarded statements whose messages are lost or late, or whose node dies. One node leads the tables and the oracle, and
+/// only the links take time, so a fault can be placed between two messages.
+class ForwardingFaultsTest {
+    private static final Duration ONE_WAY = Duration.ofNanos(100_000);
+
+    /// How long a gateway waits for a reply.
+    private static final Duration CALL = Duration.ofSeconds(2);
+
+    private static final Duration LATE = Duration.ofSeconds(15);
+    private static final String INSERT =
+            "INSERT INTO events (note) VALUES ('new') RETURNING id, note";
+    private static final String INSERTED = "SELECT id, note FROM events WHERE note = 'new'";
+    private static final ByteSlice FIRST = ByteSlice.utf8("x1");
+    private static final ByteSlice SECOND = ByteSlice.utf8("x2");
+    private static final TransactionOptions LOCKING =
+            new TransactionOptions(Isolation.READ_COMMITTED, LockMode.PESSIMISTIC, false, false, 0);
+
+    private final SimWorld world = new SimWorld(1);
+    private final Engines engines = new Engines(new GarbageConfig(600_000, 60_000_000_000L));
+    private final Cluster cluster =
+            Cluster.withoutCollector(world, SplitConfig.STANDARD, engines::start);
+    private NodeId leader;
+    private NodeId gateway;
+    private NodeId third;
+    private Connection client;
+    private Connection other;
+
+    @BeforeEach
+    void startCluster() {
+        world.network().quality(latency(ONE_WAY));
+        Cluster.NODES.forEach(node -> world.machine(node).diskSpeed(new DiskSpeed(0, 0, 0)));
+        assertThat(world.runUntil(cluster::isOpen, Duration.ofMinutes(1))).isTrue();
+        Cluster.Node any = cluster.node(Cluster.NODES.getFirst());
+        world.run(any.env(), () -> any.tso().oracle().next());
+        leader = any.tso().leader();
+        gateway = new NodeId(leader.value() % 3 + 1);
+        third = new NodeId(gateway.value() % 3 + 1);
+        client = new Connection(gateway);
+        other = new Connection(third);
+        other.run("CREATE TABLE accounts (id int PRIMARY KEY, balance int)");
+        other.run("CREATE TABLE events (id serial PRIMARY KEY, note text)");
+        other.run("INSERT INTO accounts SELECT i, 0 FROM generate_series(1, 3) i");
+        other.run("ALTER TABLE accounts TRANSFER LEADER TO " + leader.value());
+        world.runFor(Duration.ofSeconds(2));
+        // The first statement on a table makes the gateway look for its leader.
+        client.run("SELECT * FROM accounts, events");
+        world.runFor(Duration.ofMillis(20));
+        client.runForwarded(INSERT.replace("new", "old"));
+    }
+
+    @AfterEach
+    void stopCluster() {
+        assertThat(world.halts()).isEmpty();
+        world.close();
+    }
+
+    // Statements that are their whole transaction.
+
+    @Test
+    void aCommitWhoseReplyIsLostCountsOnce() {
+        world.network().cut(leader, gateway);
+        Promise<String> result = client.start(INSERT);
+        world.runFor(Duration.ofMillis(100));
+        world.network().heal();
+        String row = other.run(INSERTED);
+        assertThat(row).endsWith("|new");
+        assertThat(result.isDone()).isFalse();
+
+        assertThat(await(result)).isEqualTo(row);
+        assertInsertedOnce(row);
+    }
+
+    @Test
+    void aRequestThatArrivesAfterItsResolutionNeverCommits() {
+        long before = forwarded();
+        String row = await(startLate(INSERT));
+        assertThat(forwarded()).isEqualTo(before);
+
+        long aborted = cluster.everCounted("quorate_txn_aborted_total");
+        world.runFor(LATE);
+        assertThat(cluster.everCounted("quorate_txn_aborted_total")).isEqualTo(aborted + 1);
+        assertInsertedOnce(row);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommitWhoseNodeIsKilledCountsOnce(boolean isReplicated) {
+        long beganNanos = world.nowNanos();
+        client.runForwarded(INSERT.replace("new", "old"));
+        Duration whole = Duration.ofNanos(world.nowNanos() - beganNanos);
+        long before = forwarded();
+        Promise<String> result = client.start(INSERT);
+        // The entry is on its way to the followers.
+        world.runFor(whole.minus(ONE_WAY.multipliedBy(5).dividedBy(2)));
+        if (!isReplicated) {
+            world.network().partition(List.of(leader), List.of(gateway, third));
+        }
+        world.machine(leader).kill();
+
+        String row = await(result);
+        assertThat(forwarded() - before)
+                .as("read from the receipt")
+                .isEqualTo(isReplicated ? 1 : 0);
+        assertInsertedOnce(row);
+    }
+
+    @Test
+    void theOutcomeIsLearnedAfterAHeartbeatHasProlongedTheLocks() {
+        LeafTransactions.Receipt receipt = on(gateway, () -> leaves(gateway).openReceipt(FIRST));
+        on(third, () -> leaves(third).beginWhole(LOCKING, receipt));
+        world.runFor(CALL);
+        world.machine(third).kill();
+
+        assertThat(on(gateway, () -> Optional.ofNullable(leaves(gateway).resolve(receipt))))
+                .isEmpty();
+    }
+
+    // Leaves.
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ COMMITTED", "SERIALIZABLE"})
+    void aTransactionSurvivesTheNodeThatRanItsStatements(String level) {
+        client.run("BEGIN ISOLATION LEVEL " + level);
+        client.runForwarded("UPDATE accounts SET balance = balance + 1 WHERE id = 1");
+        String row = client.runForwarded(INSERT);
+        Promise<String> result =
+                client.start("UPDATE accounts SET balance = balance + 10 WHERE id <= 2");
+        world.runFor(ONE_WAY.multipliedBy(3).dividedBy(2));
+        world.machine(leader).kill();
+
+        assertThat(await(result)).isEmpty();
+        client.run("COMMIT");
+        assertThat(other.run("SELECT balance FROM accounts ORDER BY id")).isEqualTo("11 10 0");
+        assertInsertedOnce(row);
+    }
+
+    @Test
+    void aLeafThatMissesAWriteIsDiscarded() {
+        client.run("BEGIN");
+        client.run("UPDATE accounts SET balance = 5 WHERE id = 1");
+        client.run("INSERT INTO accounts SELECT i, 1 FROM generate_series(101, 700) i");
+        client.runForwarded("UPDATE accounts SET balance = balance + 1 WHERE id = 700");
+
+        long returned = counter("quorate_sql_forward_returned_total");
+        assertThat(
+                        client.run(
+                                "UPDATE accounts SET balance = balance + 2 WHERE id = 1 RETURNING balance"))
+                .isEqualTo("7");
+        assertThat(client.run("SELECT sum(balance) FROM accounts")).isEqualTo("608");
+        assertThat(counter("quorate_sql_forward_returned_total")).isEqualTo(returned + 2);
+        assertThat(other.tryLock(1)).isEqualTo("55P03");
+        client.run("COMMIT");
+        assertThat(other.run("SELECT sum(balance) FROM accounts")).isEqualTo("608");
+    }
+
+    @Test
+    void aLateRequestLeavesTheLocksOfItsTransaction() {
+        client.run("BEGIN");
+        client.runForwarded("UPDATE accounts SET balance = 1 WHERE id = 1");
+        await(startLate("UPDATE accounts SET balance = balance + 1 WHERE id = 2"));
+        world.runFor(LATE);
+
+        assertThat(other.tryLock(2)).isEqualTo("55P03");
+        client.run("COMMIT");
+        assertThat(other.run("SELECT balance FROM accounts ORDER BY id")).isEqualTo("1 1 0");
+    }
+
+    @Test
+    void anAbandonedLeafLeavesTheLocksThatItsRootHasTakenSince() {
+        Transaction root = beginWithLock();
+        LeafTransactions.Leaf leaf = leafOf(root);
+        assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
+        assertThat(lock(gateway, root, SECOND)).isEmpty();
+
+        world.run(cluster.node(leader).env(), leaf::abandon);
+        assertThat(lock(third, cluster.node(third).transactions().begin(LOCKING), SECOND))
+                .isEqualTo("55P03");
+    }
+
+    @Test
+    void anAbandonedLeafReleasesTheLocksOfAStartThatItDrew() {
+        LeafTransactions.Leaf leaf = leafOf(cluster.node(gateway).transactions().begin(LOCKING));
+        assertThat(lock(leader, leaf.transaction(), SECOND)).isEmpty();
+
+        world.run(cluster.node(leader).env(), leaf::abandon);
+        assertThat(lock(third, cluster.node(third).transactions().begin(LOCKING), SECOND))
+                .isEmpty();
+    }
+
+    @Test
+    void aLeafOfACommittedTransactionFailsWithoutAnInternalError() {
+        Transaction root = beginWithLock();
+        LeafTransactions.Leaf leaf = leafOf(root);
+        world.run(
+                cluster.node(gateway).env(),
+                () -> {
+                    root.put(SECOND, FIRST);
+                    root.commit(Timestamp.MAX);
+                });
+
+        assertThat(lock(leader, leaf.transaction(), SECOND)).isEqualTo("40001");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCancelledStatementLeavesNoLock(boolean isFirst) {
+        String pid = client.run("SELECT pg_backend_pid()");
+        Connection canceller = new Connection(gateway);
+        Connection holder = new Connection(leader);
+        holder.run("BEGIN");
+        holder.run("UPDATE accounts SET balance = 1 WHERE id = 3");
+        client.run("BEGIN");
+        if (!isFirst) {
+            client.runForwarded(INSERT);
+            client.run("SAVEPOINT s");
+        }
+        Promise<String> result =
+                client.start(
+                        "UPDATE accounts SET balance = 1 WHERE id = 1",
+                        "UPDATE accounts SET balance = 1 WHERE id = 3");
+        world.runFor(Duration.ofMillis(10));
+        assertThat(other.tryLock(1)).isEqualTo("55P03");
+        canceller.run("SELECT pg_cancel_backend(" + pid + ")");
+
+        world.runFor(Duration.ofMillis(100));
+        assertThat(result.peek()).isEqualTo("57014");
+        assertThat(other.tryLock(1)).isEqualTo("1");
+    }
+
+    private void assertInsertedOnce(String row) {
+        assertThat(row).endsWith("|new");
+        assertThat(other.run(INSERTED)).isEqualTo(row);
+        assertThat(client.run("SELECT currval('events_id_seq'), 'new'")).isEqualTo(row);
+    }
+
+    /// Starts a statement whose request takes [#LATE] to arrive.
+    private Promise<String> startLate(String statement) {
+        world.network().quality(gateway, leader, latency(LATE));
+        Promise<String> result = client.start(statement);
+        world.runFor(ONE_WAY);
+        world.network().heal();
+        world.runFor(CALL.minus(ONE_WAY.multipliedBy(2)));
+        assertThat(result.isDone()).isFalse();
+        return result;
+    }
+
+    private static LinkQuality latency(Duration oneWay) {
+        return new LinkQuality(oneWay.toNanos(), oneWay.toNanos(), 0, 0, 0, 0);
+    }
+
+    private String await(Promise<String> result) {
+        assertThat(world.runUntil(result::isDone, LATE.minus(CALL).minusSeconds(1))).isTrue();
+        return result.peek();
+    }
+
+    private long forwarded() {
+        return counter("quorate_sql_forwarded_total");
+    }
+
+    private long counter(String name) {
+        return cluster.node(gateway).env().metrics().counter(name).sum();
+    }
+
+    private <T> T on(NodeId node, Supplier<T> work) {
+        return world.call(cluster.node(node).env(), work);
+    }
+
+    private LeafTransactions leaves(NodeId node) {
+        return cluster.node(node).transactions().leaves();
+    }
+
+    private Transaction beginWithLock() {
+        Transaction root = cluster.node(gateway).transactions().begin(LOCKING);
+        assertThat(lock(gateway, root, FIRST)).isEmpty();
+        return root;
+    }
+
+    private LeafTransactions.Leaf leafOf(Transaction root) {
+        ByteSlice seed =
+                on(gateway, () -> leaves(gateway).fork(root, List.of(KeyRange.ALL), false).seed());
+        return on(leader, () -> leaves(leader).beginLeaf(seed));
+    }
+
+    /// The SQLSTATE; empty on success.
+    private String lock(NodeId node, Transaction transaction, ByteSlice key) {
+        return on(
+                node,
+                () -> {
+                    try {
+                        transaction.lock(List.of(key), RowLock.UPDATE, WaitPolicy.NOWAIT);
+                        return "";
+                    } catch (QuorateException error) {
+                        return error.code().sqlState();
+                    }
+                });
+    }
+
+    private final class Connection {
+        private final Env env;
+        private final SqlConversation sql;
+
+        Connection(NodeId node) {
+            env = cluster.node(node).env();
+            sql = on(node, () -> engines.converse(cluster.node(node)));
+        }
+
+        /// Columns joined by `|`, rows by a space.
+        String run(String statement) {
+            return world.call(env, () -> text(sql.execute(statement)));
+        }
+
+        String runForwarded(String statement) {
+            long before = forwarded();
+            String rows = run(statement);
+            assertThat(forwarded()).as("%s is forwarded", statement).isEqualTo(before + 1);
+            return rows;
+        }
+
+        /// The rows of the last statement of a pipeline, or the SQLSTATE of its error.
+        Promise<String> start(String... statements) {
+            Promise<String> result = new Promise<>();
+            env.tasks().start("client", () -> result.complete(outcomeOf(statements)));
+            return result;
+        }
+
+        String tryLock(int id) {
+            return await(start("SELECT id FROM accounts WHERE id = " + id + " FOR UPDATE NOWAIT"));
+        }
+
+        private String outcomeOf(String... statements) {
+            try {
+                return text(sql.pipeline(List.of(statements)).getLast());
+            } catch (QuorateException error) {
+                return error.code().sqlState();
+            }
+        }
+
+        private static String text(List<Object[]> rows) {
+            return rows.stream()
+                    .map(row ->
+                            Arrays.stream(row)
+                                    .map(String::valueOf)
+                                    .collect(Collectors.joining("|")))
+                    .collect(Collectors.joining(" "));
+        }
+    }
+}
