@@ -137,7 +137,9 @@ final class LeaderPlacement {
                 && target.isSteady
                 && !from.sharesProcessorsWith(to)
                 && source.load - target.load > group.report.load()
-                && source.use - target.use > from.scaledTo(to, group.use()) + USE_MARGIN;
+                // A passing dip in the target's use is no reason to move.
+                && source.use - Math.max(target.use, to.sustained())
+                        > from.scaledTo(to, group.use()) + USE_MARGIN;
     }
 
     private static ByteSlice startOf(PlannedGroup group) {
