@@ -15,6 +15,7 @@ import io.quorate.tso.rpc.TsoReply;
 import io.quorate.tso.rpc.TsoRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's metadata as one node sees it.
@@ -28,6 +29,9 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     private final OracleChannel channel;
     private final LockAuthority lockAuthority;
     private final PeerClocks clocks;
+
+    /// The last version to which a transfer in two writes has begun.
+    private final AtomicLong transferredTo = new AtomicLong();
 
     MetaClient(
             Env env,
@@ -59,7 +63,11 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     public SchemaLease renewSchemaLease(long version) {
         TsoReply reply = channel.ask(new TsoRequest.RenewSchemaLease(node, version));
         if (reply instanceof TsoReply.LeaseGranted(long granted, Timestamp until)) {
-            return new SchemaLease.Granted(granted, until);
+            // A grant between the two writes of a transfer is released without being carried over.
+            long newer = transferredTo.get();
+            return newer > version
+                    ? renewSchemaLease(newer)
+                    : new SchemaLease.Granted(granted, until);
         }
         if (reply instanceof TsoReply.LeaseRefused(long minimum)) {
             return new SchemaLease.Refused(minimum);
@@ -87,6 +95,7 @@ final class MetaClient implements ClusterMeta, ClusterClock {
     @Override
     public boolean transferSchemaLeases(long version) {
         if (env.clusterVersion() < TRANSFER_CLUSTER_VERSION) {
+            transferredTo.accumulateAndGet(version, Math::max);
             return ClusterMeta.super.transferSchemaLeases(version);
         }
         TsoReply reply = channel.ask(new TsoRequest.TransferSchemaLeases(node, version));
