@@ -75,6 +75,16 @@ public final class SchemaReads {
         return true;
     }
 
+    /// Whether they hold also for a session without the temporary objects of this schema, in which they hold.
+    public boolean holdWithoutTemporary(Schema schema) {
+        Schema shared = schema.catalog().schema(schema.databaseOid());
+        return schema == shared
+                || reads.stream()
+                        .allMatch(read ->
+                                read.lookup() == Scope.HEADER
+                                        || isSame(read.found(), shared.answer(read.lookup())));
+    }
+
     @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
     private static boolean isSame(@Nullable Object one, @Nullable Object other) {
         if (!(one instanceof List<?> some && other instanceof List<?> others)) {

@@ -6,10 +6,14 @@ import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.runner.GatewayOnly;
 import io.quorate.sql.session.service.Services;
 import io.quorate.sql.session.state.SessionLogin;
+import io.quorate.sql.type.ObjectNames;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A session without a client that runs forwarded statements, one request at a time, through the ordinary runner. It takes
 /// table locks and checks the schema as any session does. Between requests it keeps only plans.
@@ -24,11 +28,40 @@ final class Delegate implements AutoCloseable {
     private final Deque<String> kept = new ArrayDeque<>();
     private int keptCharacters;
 
+    /// Refuses all other names, since the gateway's temporary objects may hide those that this node finds.
+    private record EnumLabels(ObjectNames all) implements ObjectNames {
+        @Override
+        public @Nullable String nameOf(SqlType type, long oid) {
+            return all.nameOf(requireEnum(type), oid);
+        }
+
+        @Override
+        public @Nullable Long oidOf(SqlType type, String name) {
+            return all.oidOf(requireEnum(type), name);
+        }
+
+        private static SqlType requireEnum(SqlType type) {
+            if (type.kind() != TypeKind.ENUM) {
+                throw GatewayOnly.error();
+            }
+            return type;
+        }
+    }
+
     Delegate(Services services, SessionLogin login, SessionKey key) {
         Map<String, String> settings = new TreeMap<>(key.settings());
         // A table that is being changed is for the gateway to wait for.
         settings.put("lock_timeout", "1");
-        parts = new SessionParts(services, login, false, settings);
+        parts =
+                new SessionParts(
+                        services,
+                        login,
+                        false,
+                        settings,
+                        (schema, path) -> {
+                            ObjectNames names = services.catalogFunctions().names(schema, path);
+                            return key.hasTemporary() ? new EnumLabels(names) : names;
+                        });
         parts.notices().take();
     }
 

@@ -25,7 +25,10 @@ import io.quorate.sql.session.state.NoticeQueue;
 import io.quorate.sql.session.state.SessionLogin;
 import io.quorate.sql.session.state.SessionScope;
 import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.ObjectNames;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -44,11 +47,13 @@ final class SessionParts implements AutoCloseable {
     private final StatementRunner runner;
 
     /// @param hasDefaults whether the settings of the role and the database apply
+    /// @param names gives those behind the `reg…` types, for a schema and a search path
     SessionParts(
             Services services,
             SessionLogin login,
             boolean hasDefaults,
-            Map<String, String> startSettings) {
+            Map<String, String> startSettings,
+            BiFunction<Schema, List<String>, ObjectNames> names) {
         memory = new SessionMemory(services.limits().heap());
         notices = new NoticeQueue(memory.state());
         Settings settings =
@@ -64,8 +69,7 @@ final class SessionParts implements AutoCloseable {
                         memory.state());
         transactions = newTransactions(services, login, settings, memory);
         notices.undoOnRetry(transactions.undo());
-        session =
-                new SessionScope(login, settings, transactions, services.catalogFunctions()::names);
+        session = new SessionScope(login, settings, transactions, names);
         try {
             if (hasDefaults) {
                 transactions.newestSchema().database().settings().forEach(settings::start);

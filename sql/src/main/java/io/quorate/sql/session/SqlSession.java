@@ -84,7 +84,9 @@ public final class SqlSession implements PipelinedSession {
         this.onClose = onClose;
         clock = services.env().clock();
         monitor = services.monitor();
-        parts = new SessionParts(services, login, true, startSettings);
+        parts =
+                new SessionParts(
+                        services, login, true, startSettings, services.catalogFunctions()::names);
         memory = parts.memory();
         session = parts.session();
         transactions = session.transactions();

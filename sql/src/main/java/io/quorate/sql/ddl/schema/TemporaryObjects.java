@@ -93,6 +93,13 @@ public final class TemporaryObjects {
                 || objects.sequences().containsKey(oid);
     }
 
+    /// Whether one is a sequence with CACHE, whose values no other node could keep for the session.
+    public boolean hasCachingSequence() {
+        return current != NOTHING
+                && current.objects().sequences().values().stream()
+                        .anyMatch(each -> each.cache() > 1);
+    }
+
     boolean has(CommentTarget target) {
         return target.classOid() != CommentTarget.NAMESPACE
                 && target.classOid() != CommentTarget.EXTENSION

@@ -42,6 +42,9 @@ final class Batch {
         PhysicalPlan physical = planner.authorize(plan).physical();
         transactions.requireWritable(physical, physical.kind().name());
 
+        if (!plan.reads().holdWithoutTemporary(schema)) {
+            return null;
+        }
         return physical.writes() && !transactions.deferred().hasDefaultModes()
                 ? null
                 : Candidate.of(invocation, plan, session.format());

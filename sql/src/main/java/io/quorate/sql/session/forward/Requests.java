@@ -38,8 +38,12 @@ final class Requests {
     private ByteSlice sessionKey() {
         long role = session.principal().oid();
         SortedMap<String, String> settings = session.settings().forDelegate();
-        if (key == null || key.role() != role || key.settings() != settings) {
-            key = new SessionKey(session.login().database(), role, settings);
+        boolean hasTemporary = session.schema().temporaryNamespace() != null;
+        if (key == null
+                || key.role() != role
+                || key.hasTemporary() != hasTemporary
+                || key.settings() != settings) {
+            key = new SessionKey(session.login().database(), role, hasTemporary, settings);
             encodedKey = key.encode();
         }
         return encodedKey;

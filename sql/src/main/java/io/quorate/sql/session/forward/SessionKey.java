@@ -9,12 +9,15 @@ import java.util.TreeMap;
 /// What sessions must have in common to share a delegate.
 ///
 /// @param role the oid of the current role
+/// @param hasTemporary whether the session has temporary objects, which may hide shared ones
 /// @param settings those that differ from the built-in defaults
-public record SessionKey(long database, long role, SortedMap<String, String> settings) {
+public record SessionKey(
+        long database, long role, boolean hasTemporary, SortedMap<String, String> settings) {
     ByteSlice encode() {
         ByteWriter out = new ByteWriter();
         out.putVarLong(database);
         out.putLong(role);
+        out.putBoolean(hasTemporary);
         out.putVarInt(settings.size());
         settings.forEach((name, value) -> {
             out.putString(name);
@@ -25,7 +28,8 @@ public record SessionKey(long database, long role, SortedMap<String, String> set
 
     public static SessionKey decode(ByteSlice bytes) {
         ByteReader in = new ByteReader(bytes);
-        SessionKey key = new SessionKey(in.getVarLong(), in.getLong(), new TreeMap<>());
+        SessionKey key =
+                new SessionKey(in.getVarLong(), in.getLong(), in.getBoolean(), new TreeMap<>());
         for (int left = in.getCount(); left > 0; left--) {
             key.settings().put(in.getString(), in.getString());
         }

@@ -111,6 +111,7 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public List<String> searchPath(boolean implicit) {
+        requireGateway();
         List<String> path = new ArrayList<>(session().searchPath());
         if (!implicit) {
             path.removeIf(Schema::isTemporary);
@@ -174,6 +175,10 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
 
     @Override
     public @Nullable SqlType typeByOid(int oid) {
+        if (schema.typeByOid(oid) == null) {
+            // It may be that of a temporary table.
+            requireGateway();
+        }
         TypeDescriptor made = schema.type(oid);
         // A domain is shown under its own name.
         return made == null

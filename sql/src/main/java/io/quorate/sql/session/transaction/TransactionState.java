@@ -513,14 +513,15 @@ public final class TransactionState {
 
     // Forwarding.
 
-    /// Whether a delegate could stand in for the session: it sees the same schema and rows, and needs no lock that
+    /// Whether a delegate could stand in for the session: it sees the same shared objects and rows, and needs no lock that
     /// conflicts with the session's.
     public boolean mayForward(Schema bound) {
         Catalog now = schemas.catalog();
         return settings.forStatements().readConsistency() == ReadConsistency.LEADER
                 && snapshot == Snapshot.CURRENT
                 && !changesSchema()
-                && bound == now.schema(bound.databaseOid())
+                && bound.catalog() == now
+                && !temporary.hasCachingSequence()
                 && schemas.leases().isLeased(now)
                 && !schemas.mayHaveBlockedTables(now)
                 && locks.holdsOnlyWeakTableLocks();

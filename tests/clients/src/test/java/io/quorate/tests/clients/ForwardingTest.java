@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -32,7 +33,7 @@ import org.postgresql.PGConnection;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForwardingTest {
     /// A gateway learns the leaders in the background, and a busy machine makes it take statements back.
-    private static final int TRIES_MAX = 300;
+    private static final int TRIES_MAX = 5_000;
 
     /// Each is a type and a value of it.
     private static final List<String[]> VALUES =
@@ -124,6 +125,14 @@ class ForwardingTest {
                     """
                             .formatted(columns),
                     "INSERT INTO items SELECT i, i, 'ok', '2020-01-01 10:00Z' FROM generate_series(1, 5) i");
+        }
+    }
+
+    @AfterAll
+    void dropTables() throws SQLException {
+        try (Connection connection = cluster.connect()) {
+            Rows.execute(
+                    connection, "DROP SCHEMA forwarding CASCADE", "DROP ROLE forwarding_reader");
         }
     }
 
@@ -238,7 +247,7 @@ class ForwardingTest {
                                 """
                                 SELECT 'unknown', NULL, round(n * 1234.5, -2), 1e30 * n, pg_typeof(mood), tableoid::regclass,
                                        ARRAY[id]::int8[], ARRAY[mood]::text[]::varchar[], i, ARRAY[i], ROW(id, 'x')::pair,
-                                       int4range(id, NULL), at::text, current_user, current_schemas(true)
+                                       int4range(id, NULL), at::text, current_user
                                 FROM items i ORDER BY id
                                 """));
     }
@@ -381,6 +390,43 @@ class ForwardingTest {
     }
 
     @Test
+    void aSessionWithTemporaryTablesForwardsWhatDoesNotDependOnThem() throws Exception {
+        try (Connection far = connectFar(Map.of())) {
+            Rows.execute(
+                    far,
+                    "CREATE TEMP TABLE low (id serial); CREATE TEMP VIEW few AS SELECT 9 AS id",
+                    "INSERT INTO low DEFAULT VALUES");
+            Work shared =
+                    connection -> {
+                        Rows.execute(
+                                connection,
+                                "BEGIN",
+                                "INSERT INTO low VALUES (2)",
+                                "UPDATE items SET n = n + 1 WHERE mood = 'ok'");
+                        return rolledBack(connection, "SELECT sum(n), max(mood::text) FROM items");
+                    };
+            assertThat(forwarded(far, 2, shared)).containsExactly("20|ok");
+            for (String hidden :
+                    List.of(
+                            "(SELECT count(*) FROM low)",
+                            "(SELECT max(id) FROM few)",
+                            "'low'::regclass::oid",
+                            "to_regclass(left('low', 2 + id))::oid",
+                            "current_schemas(true)",
+                            "lastval()")) {
+                Work query =
+                        connection ->
+                                Rows.query(
+                                        connection, "SELECT " + hidden + " FROM items ORDER BY id");
+                assertThat(query.on(far)).as(hidden).isEqualTo(locally(far, query));
+            }
+            Rows.execute(far, "CREATE TEMP SEQUENCE cached CACHE 10", "SELECT nextval('cached')");
+            shared.on(far);
+            assertThat(Rows.query(far, "SELECT nextval('cached')")).containsExactly("2");
+        }
+    }
+
+    @Test
     void rowLimitsCursorsAndCopyMixWithForwardedStatements() throws Exception {
         same(
                 Map.of(),
@@ -467,6 +513,8 @@ class ForwardingTest {
                 ResultSet regions = show.executeQuery("SHOW REGIONS FROM TABLE forwarding.items")) {
             regions.next();
             leader = regions.getInt("leader");
+            // Or the leader would follow its client.
+            Rows.execute(any, "ALTER TABLE forwarding.items TRANSFER LEADER TO " + leader);
         }
         List<Integer> ports = cluster.ports();
         Connection far =
