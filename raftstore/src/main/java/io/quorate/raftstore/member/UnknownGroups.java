@@ -1,6 +1,7 @@
 package io.quorate.raftstore.member;
 
 import io.quorate.common.env.Env;
+import io.quorate.common.env.NodeId;
 import io.quorate.raftstore.api.GroupId;
 import io.quorate.raftstore.raft.Message;
 import io.quorate.raftstore.wire.GroupMessages;
@@ -48,21 +49,38 @@ public final class UnknownGroups {
 
     /// Looks at what arrived, on the network's thread.
     public void look(RaftBatch batch, Predicate<GroupId> isOpen) {
-        if (joiners.isEmpty()) {
-            return;
-        }
         for (GroupMessages messages : batch.groups()) {
             GroupId group = messages.group();
             if (isOpen.test(group)) {
                 continue;
             }
+            releasePromises(messages);
             List<Consumer<GroupId>> told =
                     isFromLeader(messages)
                             ? joiners
                             : isFromCandidate(messages) ? voters : List.of();
-            if (!told.isEmpty() && isPersistent(group)) {
+            if (!joiners.isEmpty() && !told.isEmpty() && isPersistent(group)) {
                 env.tasks()
                         .start("join-" + group, () -> told.forEach(joiner -> joiner.accept(group)));
+            }
+        }
+    }
+
+    /// A leader that left its group cannot repeat a release that was lost, and its followers would never campaign. Without a
+    /// replica, this store leads no term that it once led.
+    private void releasePromises(GroupMessages messages) {
+        for (Message message : messages.messages()) {
+            if (message instanceof Message.LeaseHeld held) {
+                Message released =
+                        new Message.LeaseReleased(held.to(), held.from(), 0, held.promisedTerm());
+                env.network()
+                        .send(
+                                new NodeId(Math.toIntExact(held.from())),
+                                RaftBatch.TOPIC,
+                                new RaftBatch(
+                                        List.of(
+                                                new GroupMessages(
+                                                        messages.group(), 0, List.of(released)))));
             }
         }
     }

@@ -218,7 +218,11 @@ final class Leases {
             return false;
         }
         return switch (replica.role()) {
-            case FOLLOWER -> isPromised() && promisedTo == replica.leader();
+            // A leader that is no voter any more is about to go, and its release may be lost.
+            case FOLLOWER ->
+                    isPromised()
+                            && promisedTo == replica.leader()
+                            && replica.tracker.isVoter(promisedTo);
             case LEADER -> isQuietLeader();
             case PRE_CANDIDATE, CANDIDATE -> false;
         };
