@@ -72,8 +72,13 @@ public final class CheckTxnStatusCommand implements WriteCommand {
     private TxnStatus locked(TxnWrites writes, KeyLocks locks, LockRecord lock) {
         if (!lock.primary().equals(request.primary())) {
             // The transaction chose another primary since the asker's lock was written: this key
-            // decides nothing, so nothing is decided here.
-            return live(lock);
+            // decides nothing. But a prewrite names the true primary, whose lock a late request has
+            // changed then.
+            return !request.resolvingPessimistic()
+                            && lock.isPessimistic()
+                            && lock.isExpired(request.now())
+                    ? expired(writes, locks, lock)
+                    : live(lock);
         }
         if (lock.protocol() == CommitProtocol.ASYNC) {
             return new TxnStatus.Async(lock.info(request.primary()), lock.secondaries());
