@@ -2,6 +2,7 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import com.sun.management.ThreadMXBean;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
@@ -62,7 +63,7 @@ class RowCostTest {
         // Each row of b makes 400 joined ones.
         long bytes =
                 bytesPerRow(rows ->
-                        "SELECT a.x, c.x, count(*), max(b.x) FROM a JOIN b USING (k) LEFT JOIN c ON c.id = a.y + b.y"
+                        "SELECT a.x, c.x, count(*), max(b.x) FROM a JOIN b USING (k) LEFT JOIN c ON c.id = coalesce(a.y, b.y)"
                                 + " WHERE b.id + 0 <= "
                                 + rows / 10
                                 + " GROUP BY 1, 2");
@@ -70,9 +71,11 @@ class RowCostTest {
     }
 
     private long bytesPerRow(IntFunction<String> statement) {
-        allocated(statement.apply(ROWS / 10));
-        return (allocated(statement.apply(2 * ROWS)) - allocated(statement.apply(ROWS))) / ROWS;
-    }
+        
+        return (leastAllocated(statement.apply(2 * ROWS)) - leastAllocated(statement.apply(ROWS))) / ROWS; }
+
+/// The first runs of a text also plan it for the cache.
+private long leastAllocated(String sql) { return LongStream.generate(() -> allocated(sql)).limit(5).min().orElseThrow(); }
 
     private long allocated(String sql) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
