@@ -2,7 +2,6 @@ package io.quorate.sql.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
 import com.sun.management.ThreadMXBean;
 import io.quorate.sql.QuorateSql;
 import io.quorate.sql.api.Session;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +71,15 @@ class RowCostTest {
     }
 
     private long bytesPerRow(IntFunction<String> statement) {
-        
-        return (leastAllocated(statement.apply(2 * ROWS)) - leastAllocated(statement.apply(ROWS))) / ROWS; }
 
-/// The first runs of a text also plan it for the cache.
-private long leastAllocated(String sql) { return LongStream.generate(() -> allocated(sql)).limit(5).min().orElseThrow(); }
+        return (leastAllocated(statement.apply(2 * ROWS)) - leastAllocated(statement.apply(ROWS)))
+                / ROWS;
+    }
+
+    /// The first runs of a text also plan it for the cache.
+    private long leastAllocated(String sql) {
+        return LongStream.generate(() -> allocated(sql)).limit(5).min().orElseThrow();
+    }
 
     private long allocated(String sql) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 class RaftSimTest {
     @Test
     void registersAreLinearizableAndDurableUnderFaults() {
-        new SeedRunner("RaftSimTest#registersAreLinearizableAndDurableUnderFaults", 80)
+        new SeedRunner(
+                        "RaftSimTest#registersAreLinearizableAndDurableUnderFaults",
+                        Boolean.getBoolean("quorate.full") ? 500 : 50)
                 .run(seed -> RegisterRun.run(seed, RegisterRun.config()));
     }
 

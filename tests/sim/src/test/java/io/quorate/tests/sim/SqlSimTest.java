@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Test;
 class SqlSimTest {
     @Test
     void moneyIsNeitherMadeNorLostInSqlUnderFaults() {
-        new SeedRunner("SqlSimTest#moneyIsNeitherMadeNorLostInSqlUnderFaults", 20).run(SqlRun::run);
+        new SeedRunner(
+                        "SqlSimTest#moneyIsNeitherMadeNorLostInSqlUnderFaults",
+                        Boolean.getBoolean("quorate.full") ? 200 : 12)
+                .run(SqlRun::run);
     }
 
     @Test
