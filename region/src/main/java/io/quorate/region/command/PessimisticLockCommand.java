@@ -101,9 +101,11 @@ public final class PessimisticLockCommand implements WriteCommand {
         Timestamp forUpdate = request.forUpdate();
         if (request.newest()) {
             for (ByteSlice key : request.keys()) {
-                Version newest = reader.conflictAfter(key, forUpdate, request.mode());
-                if (newest != null) {
-                    forUpdate = Timestamp.max(forUpdate, newest.at());
+                // Past a delete, the insert that follows it becomes a conflict for KEY SHARE.
+                Version conflict = reader.conflictAfter(key, forUpdate, request.mode());
+                while (conflict != null) {
+                    forUpdate = conflict.at();
+                    conflict = reader.conflictAfter(key, forUpdate, request.mode());
                 }
             }
         }
