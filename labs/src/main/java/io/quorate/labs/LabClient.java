@@ -27,7 +27,7 @@ final class LabClient {
         /// The rows, the command tag if there are none, or `ERROR` and the SQLSTATE.
         String text() {
             if (error != null) {
-                return "ERROR " + error.code().sqlState();
+                return "ERROR " + error.sqlState();
             }
             return rows.isEmpty()
                     ? tag

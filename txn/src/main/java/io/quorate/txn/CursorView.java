@@ -25,6 +25,7 @@ final class CursorView implements InternalTransaction.InternalView {
     private final RowLocking locking;
     private final StatementView.Snapshot snapshot;
     private final WriteHorizon horizon;
+    private final int hiddenAtStart;
 
     CursorView(
             Isolation isolation,
@@ -41,11 +42,13 @@ final class CursorView implements InternalTransaction.InternalView {
         this.locking = locking;
         this.snapshot = snapshots.snapshot();
         this.horizon = buffer.horizon();
+        this.hiddenAtStart = buffer.hiddenFrom();
     }
 
     @Override
     public void read(Runnable action) {
-        buffer.hideSince(horizon.mark());
+        int hidden = buffer.hiddenFrom();
+        buffer.hideSince(Math.min(hiddenAtStart, horizon.mark()));
         try {
             snapshots.<@Nullable Void>at(
                     snapshot,
@@ -54,7 +57,7 @@ final class CursorView implements InternalTransaction.InternalView {
                         return null;
                     });
         } finally {
-            buffer.hideNothing();
+            buffer.hideSince(hidden);
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.buffer.NestedWrites;
 import io.quorate.txn.buffer.SpillFile;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.internal.InternalTransaction;
@@ -48,6 +49,9 @@ final class PercolatorTransaction implements InternalTransaction {
 
     /// Where the running statement's writes begin in the buffer.
     private int statementMark;
+
+    /// What statements inside the running one wrote; null for nothing.
+    private @Nullable NestedWrites nestedWrites;
 
     /// What [#start] returns if the true start is a spare timestamp, which may precede earlier transactions of the session.
     private @Nullable Timestamp shownStart;
@@ -145,6 +149,8 @@ final class PercolatorTransaction implements InternalTransaction {
     /// The writes so far belong to earlier statements.
     void markStatement() {
         statementMark = buffer.mark();
+        nestedWrites = null;
+        buffer.hideNothing();
     }
 
     @Override
@@ -152,6 +158,7 @@ final class PercolatorTransaction implements InternalTransaction {
         lifetime.checkRunning();
         locking.discardDeferred();
         buffer.rollbackTo(statementMark);
+        markStatement();
         snapshots.renew();
     }
 
@@ -175,11 +182,75 @@ final class PercolatorTransaction implements InternalTransaction {
 
     @Override
     public <T> T beforeStatement(Supplier<T> read) {
+        int hidden = buffer.hiddenFrom();
         buffer.hideSince(statementMark);
         try {
             return read.get();
         } finally {
-            buffer.hideNothing();
+            buffer.hideSince(hidden);
+        }
+    }
+
+    @Override
+    public Runnable suspendStatement(Nesting nesting) {
+        lifetime.checkRunning();
+        int mark = statementMark;
+        int hidden = buffer.hiddenFrom();
+        int entered = buffer.mark();
+        NestedWrites earlier = nestedWrites;
+        StatementView view = snapshots.view();
+        Runnable resumeLocking = locking.suspend();
+        Runnable resumeRuns = locks.suspendRuns();
+        if (nesting == Nesting.SAME_VIEW) {
+            buffer.hideSince(Math.min(hidden, mark));
+            nestedWrites = null;
+        } else {
+            markStatement();
+        }
+        return () -> {
+            resumeRuns.run();
+            resumeLocking.run();
+            if (nesting != Nesting.SAME_VIEW) {
+                snapshots.resume(view);
+            }
+            statementMark = mark;
+            nestedWrites = earlier;
+            buffer.hideSince(hidden);
+            noteNestedWrites(entered, nesting == Nesting.OWN_VIEWS_HIDDEN);
+        };
+    }
+
+    private void noteNestedWrites(int from, boolean hides) {
+        if (buffer.mark() <= from) {
+            return;
+        }
+        NestedWrites all = nestedWrites == null ? new NestedWrites() : nestedWrites;
+        all.add(from, buffer.mark());
+        nestedWrites = all;
+        if (hides && all.covers(statementMark, buffer.mark())) {
+            buffer.hideSince(Math.min(buffer.hiddenFrom(), statementMark));
+        }
+    }
+
+    @Override
+    public void showNestedWrites() {
+        buffer.hideNothing();
+    }
+
+    @Override
+    public boolean isWrittenByNested(ByteSlice key) {
+        return nestedWrites != null && buffer.isWrittenIn(key, nestedWrites);
+    }
+
+    @Override
+    public int savepointCount() {
+        return savepoints.size();
+    }
+
+    @Override
+    public void keepSavepoints(int count) {
+        while (savepoints.size() > count) {
+            savepoints.removeLast();
         }
     }
 
@@ -362,26 +433,31 @@ final class PercolatorTransaction implements InternalTransaction {
 
     @Override
     public void put(ByteSlice key, ByteSlice value) {
+        showNestedWrites();
         writes.put(key, value);
     }
 
     @Override
     public void delete(ByteSlice key) {
+        showNestedWrites();
         writes.delete(key);
     }
 
     @Override
     public void overwrite(ByteSlice key, @Nullable ByteSlice value, Timestamp readAt) {
+        showNestedWrites();
         writes.overwrite(key, value, readAt);
     }
 
     @Override
     public void writeWithRow(ByteSlice key, @Nullable ByteSlice value, ByteSlice rowKey) {
+        showNestedWrites();
         writes.writeWithRow(key, value, rowKey);
     }
 
     @Override
     public void insert(ByteSlice key, ByteSlice value, DuplicateError duplicate) {
+        showNestedWrites();
         writes.insert(key, value, duplicate);
     }
 

@@ -38,7 +38,7 @@ final class RowLocking {
     private final TransactionReads reads;
 
     /// The locks that the running statement has yet to take: on what it inserted, and where it changed a key.
-    private final SortedMap<ByteSlice, RowLock> deferred = new TreeMap<>();
+    private SortedMap<ByteSlice, RowLock> deferred = new TreeMap<>();
 
     RowLocking(
             Services services,
@@ -190,5 +190,15 @@ final class RowLocking {
     /// The writes that needed the deferred locks are rolled back.
     void discardDeferred() {
         deferred.clear();
+    }
+
+    /// Puts the deferred locks aside; the result brings them back.
+    Runnable suspend() {
+        if (deferred.isEmpty()) {
+            return this::discardDeferred;
+        }
+        SortedMap<ByteSlice, RowLock> suspended = deferred;
+        deferred = new TreeMap<>();
+        return () -> deferred = suspended;
     }
 }

@@ -127,6 +127,18 @@ final class Snapshots {
         }
     }
 
+    /// For [#resume], while other statements run inside this one.
+    StatementView view() {
+        return view;
+    }
+
+    /// The transaction's hold on garbage collection has covered the view meanwhile.
+    void resume(StatementView suspended) {
+        if (!(suspended instanceof StatementView.Initial)) {
+            view = suspended;
+        }
+    }
+
     /// The committed value of a key in the view.
     @Nullable ByteSlice get(ByteSlice key) {
         return view instanceof StatementView.Newest newest && newest.key().equals(key)

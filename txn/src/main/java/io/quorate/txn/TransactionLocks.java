@@ -47,7 +47,7 @@ final class TransactionLocks {
     private final boolean rerunHelps;
     private final LockTable table = new LockTable();
     private final LockLog noted = new LockLog();
-    private final StatementRuns runs = new StatementRuns();
+    private StatementRuns runs = new StatementRuns();
 
     private long timeoutMillis;
 
@@ -75,6 +75,13 @@ final class TransactionLocks {
 
     StatementRuns runs() {
         return runs;
+    }
+
+    /// Gives nested statements runs of their own; the result ends that.
+    Runnable suspendRuns() {
+        StatementRuns suspended = runs;
+        runs = new StatementRuns();
+        return () -> runs = suspended;
     }
 
     long timeoutMillis() {

@@ -135,7 +135,18 @@ public enum ErrorCode {
     IO_ERROR("58030", Retry.NEVER),
     INTERNAL_ERROR("XX000", Retry.NEVER),
     DATA_CORRUPTED("XX001", Retry.NEVER),
-    INDEX_CORRUPTED("XX002", Retry.NEVER);
+    INDEX_CORRUPTED("XX002", Retry.NEVER),
+    STACKED_DIAGNOSTICS_WITHOUT_HANDLER("0Z002", Retry.NEVER),
+    CASE_NOT_FOUND("20000", Retry.NEVER),
+    TRIGGERED_DATA_CHANGE_VIOLATION("27000", Retry.NEVER),
+    INVALID_TRANSACTION_TERMINATION("2D000", Retry.NEVER),
+    FUNCTION_EXECUTED_NO_RETURN_STATEMENT("2F005", Retry.NEVER),
+    /// Every error that a routine raises itself, under whatever [SQLSTATE][QuorateException#sqlState].
+    RAISE_EXCEPTION("P0001", Retry.NEVER),
+    NO_DATA_FOUND("P0002", Retry.NEVER),
+    TOO_MANY_ROWS("P0003", Retry.NEVER),
+    ASSERT_FAILURE("P0004", Retry.NEVER),
+    ERROR_IN_ASSIGNMENT("22005", Retry.NEVER);
 
     private final String sqlState;
     private final Retry retry;

@@ -15,6 +15,7 @@ public final class QuorateException extends RuntimeException {
     private final int position;
     private final ErrorObject object;
     private @Nullable String routine;
+    private @Nullable String raisedState;
 
     public QuorateException(ErrorCode code, String message) {
         this(code, message, null, null, null, 0, ErrorObject.NONE, null);
@@ -71,6 +72,18 @@ public final class QuorateException extends RuntimeException {
         return copy;
     }
 
+    /// Gives the client another SQLSTATE than the code's, as a routine's RAISE does. The code still decides about retries.
+    public QuorateException withSqlState(String sqlState) {
+        QuorateException copy = copy(detail, hint, context, position, object);
+        copy.raisedState = sqlState;
+        return copy;
+    }
+
+    /// What the client is told.
+    public String sqlState() {
+        return raisedState == null ? code.sqlState() : raisedState;
+    }
+
     public @Nullable String routine() {
         return routine;
     }
@@ -122,6 +135,7 @@ public final class QuorateException extends RuntimeException {
                         newObject,
                         getCause());
         copy.routine = routine;
+        copy.raisedState = raisedState;
         copy.setStackTrace(getStackTrace());
         return copy;
     }

@@ -179,7 +179,7 @@ public final class ReplyWriter {
         int start = begin('E');
         field('S', severity);
         field('V', severity);
-        field('C', error.code().sqlState());
+        field('C', error.sqlState());
         field('M', error.message());
         field('D', error.detail());
         field('H', error.hint());

@@ -34,8 +34,12 @@ public final class ErrorDetails {
                         : principal.mayRead(table)
                                 || (table instanceof TablePart part
                                         && principal.mayRead(part.table()));
-        return isVisible
-                ? error
-                : new QuorateException(error.code(), error.message()).withObject(error.object());
+        if (isVisible) {
+            return error;
+        }
+        QuorateException bare =
+                new QuorateException(error.code(), error.message()).withObject(error.object());
+        String context = error.context();
+        return context == null ? bare : bare.withContext(context);
     }
 }

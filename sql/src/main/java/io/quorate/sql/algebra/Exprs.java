@@ -18,6 +18,8 @@ import java.util.function.UnaryOperator;
 
 /// Walks and rewrites over expressions.
 public final class Exprs {
+    private static final int FIRST_USER_OID = 16_384;
+
     private Exprs() {}
 
     /// Rewrites from the leaves up: `mapping` sees each expression with its operands done.
@@ -160,6 +162,12 @@ public final class Exprs {
             }
             default -> false;
         };
+    }
+
+    /// Whether it calls a user's function, which may run statements. Looks not into subqueries.
+    public static boolean callsRoutine(Expr expr) {
+        return any(
+                expr, each -> each instanceof Call call && call.callee().oid() >= FIRST_USER_OID);
     }
 
     public static boolean containsSubquery(Expr expr) {

@@ -14,6 +14,7 @@ import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.bind.dml.ChangeBinder;
 import io.quorate.sql.bind.dml.InsertBinder;
 import io.quorate.sql.bind.dml.MergeBinder;
+import io.quorate.sql.bind.dml.VariableAssignments;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
 import io.quorate.sql.bind.query.Target;
@@ -49,6 +50,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Binds statements. Immutable, shared by all sessions.
@@ -91,10 +93,30 @@ public final class Binder {
             BindContext context,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
+        return bindWithPrivileges(
+                statement, context, () -> new ParameterTypes(declaredTypes), literals);
+    }
+
+    /// The new value of a routine's variable after an assignment to a part of it.
+    public Bound bindAssignment(
+            Expression variable,
+            DataStatement.Target part,
+            Expression value,
+            BindContext context,
+            ParameterTypes parameters) {
+        Binding binding = new Binding(functions, context, parameters, OpenLiterals.none());
+        return new Bound(
+                VariableAssignments.bind(binding, variable, part, value), binding.privileges());
+    }
+
+    /// @param parameters is asked again if binding begins again
+    public Bound bindWithPrivileges(
+            Statement statement,
+            BindContext context,
+            Supplier<ParameterTypes> parameters,
+            OpenLiterals literals) {
         try {
-            return bind(
-                    statement,
-                    new Binding(functions, context, new ParameterTypes(declaredTypes), literals));
+            return bind(statement, new Binding(functions, context, parameters.get(), literals));
         } catch (QuorateException error) {
             // Scans that return keys are slower, and looking for ctid first would cost every
             // statement.
@@ -103,8 +125,7 @@ public final class Binder {
                 throw error;
             }
         }
-        Binding binding =
-                new Binding(functions, context, new ParameterTypes(declaredTypes), literals);
+        Binding binding = new Binding(functions, context, parameters.get(), literals);
         binding.exposeRowKeys();
         return bind(statement, binding);
     }

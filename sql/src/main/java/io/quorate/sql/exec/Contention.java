@@ -9,6 +9,7 @@ public final class Contention {
     private static final int LOCKING_RUNS = 128;
 
     private final AtomicInteger runsLeft = new AtomicInteger();
+    private volatile boolean needsSessionTransaction;
 
     public void noteConflict() {
         runsLeft.set(LOCKING_RUNS);
@@ -17,5 +18,14 @@ public final class Contention {
     /// Whether this run should lock; counts it.
     public boolean claimLockingRun() {
         return runsLeft.get() > 0 && runsLeft.getAndDecrement() > 0;
+    }
+
+    /// Whether a function that the statement calls has written, so that it cannot commit by itself.
+    public boolean needsSessionTransaction() {
+        return needsSessionTransaction;
+    }
+
+    public void noteNeedsSessionTransaction() {
+        needsSessionTransaction = true;
     }
 }

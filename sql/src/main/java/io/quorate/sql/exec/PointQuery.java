@@ -40,7 +40,8 @@ final class PointQuery {
     }
 
     private static boolean readsNothing(@Nullable Scalar scalar) {
-        return scalar == null || scalar.subplans().isEmpty();
+        return scalar == null
+                || (scalar.subplans().isEmpty() && !Exprs.callsRoutine(scalar.expr()));
     }
 
     /// They are evaluated twice.

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.ddl.schema.TemporaryObjects;
 import io.quorate.sql.notify.SessionChannels;
+import io.quorate.sql.session.body.SessionBodies;
 import io.quorate.sql.session.forward.RowStatements;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.prepared.CachedPlans;
@@ -45,6 +46,7 @@ final class SessionParts implements AutoCloseable {
     private final RowStatements statements;
     private final SessionFunctions functions;
     private final StatementRunner runner;
+    private final SessionBodies bodies;
 
     /// @param hasDefaults whether the settings of the role and the database apply
     /// @param names gives those behind the `reg…` types, for a schema and a search path
@@ -104,10 +106,14 @@ final class SessionParts implements AutoCloseable {
                         new SessionSignals(services.env(), services.sessions(), session),
                         new CatalogCalls(services, session),
                         services.locks(),
-                        systemViews(services, session, named, cursors));
+                        systemViews(services, session, named, cursors),
+                        this::bodies);
         runner =
                 new StatementRunner(
                         functions, workspaces, services.statistics(), services.stages());
+        bodies =
+                new SessionBodies(
+                        session, runner, statements.planner(), memory, workspaces, cursors);
     }
 
     private static TransactionState newTransactions(
@@ -201,6 +207,10 @@ final class SessionParts implements AutoCloseable {
 
     SessionFunctions functions() {
         return functions;
+    }
+
+    SessionBodies bodies() {
+        return bodies;
     }
 
     StatementRunner runner() {

@@ -90,7 +90,13 @@ public final class SqlSession implements PipelinedSession {
         memory = parts.memory();
         session = parts.session();
         transactions = session.transactions();
-        activity = new Activity(clock, login.client(), session.settings(), parts.cancels());
+        activity =
+                new Activity(
+                        clock,
+                        login.client(),
+                        session.settings(),
+                        parts.cancels(),
+                        transactions::isInRoutine);
         named = parts.named();
         cursors = parts.cursors();
         cachedPlans = parts.statements().cache();
@@ -113,6 +119,7 @@ public final class SqlSession implements PipelinedSession {
                         named,
                         cursors,
                         memory);
+        parts.bodies().serve(dispatcher);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.TransactionManager;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.NestingTransaction;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -75,7 +76,7 @@ final class MemoryStore implements TransactionManager {
         return Outcome.COMMITTED;
     }
 
-    private final class MemoryTransaction implements Transaction {
+    private final class MemoryTransaction implements Transaction, NestingTransaction {
         private final Timestamp start;
         private final boolean isOptimistic;
         // Empty for a deleted key.
@@ -115,6 +116,31 @@ final class MemoryStore implements TransactionManager {
             } finally {
                 writes = all;
             }
+        }
+
+        /// Hides nothing from the suspended statement: simulations test what nested statements see.
+        @Override
+        public Runnable suspendStatement(Nesting nesting) {
+            TreeMap<ByteSlice, Optional<ByteSlice>> outer = atStatement;
+            return () -> atStatement = outer;
+        }
+
+        @Override
+        public void showNestedWrites() {}
+
+        @Override
+        public boolean isWrittenByNested(ByteSlice key) {
+            return false;
+        }
+
+        @Override
+        public int savepointCount() {
+            return marks.size();
+        }
+
+        @Override
+        public void keepSavepoints(int count) {
+            marks.subList(Math.min(count, marks.size()), marks.size()).clear();
         }
 
         @Override

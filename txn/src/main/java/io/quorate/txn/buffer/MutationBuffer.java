@@ -163,6 +163,11 @@ public final class MutationBuffer {
         hiddenFrom = mark;
     }
 
+    /// For [#hideSince] to restore.
+    public int hiddenFrom() {
+        return hiddenFrom;
+    }
+
     public void hideNothing() {
         hiddenFrom = Integer.MAX_VALUE;
     }
@@ -331,6 +336,10 @@ public final class MutationBuffer {
             horizons.add(new WriteHorizon(mark()));
         }
         return horizons.getLast();
+    }
+
+    public boolean isWrittenIn(ByteSlice key, NestedWrites writes) {
+        return writes.contains(find(key));
     }
 
     public boolean isWrittenSince(ByteSlice key, int mark) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// compiler reports an omission.
 ///
 /// Two defaults remain, because they lose nothing: `scanEach` calls `scan`, and one `commit` calls the other.
-public interface InternalTransaction extends Transaction {
+public interface InternalTransaction extends Transaction, NestingTransaction {
     @Override
     @Nullable Timestamp startedAt();
 

@@ -147,8 +147,12 @@ public final class ExpressionBinder {
                                     literal.position(),
                                     () -> BitString.parse(literal.digits(), literal.hexadecimal())),
                             SqlType.BIT);
-            case Expression.Parameter parameter ->
-                    binding.parameters().reference(parameter.number());
+            case Expression.Parameter parameter -> {
+                VariableReferences variables = VariableReferences.of(this);
+                yield variables == null
+                        ? binding.parameters().reference(parameter.number())
+                        : variables.numbered(parameter);
+            }
             case Expression.ColumnReference column -> column(column);
             case Expression.Star star -> rows.wholeRow(star);
             case Expression.Default value ->
@@ -304,13 +308,27 @@ public final class ExpressionBinder {
 
     /// The column that is named; null if there is none of that name.
     Scope.@Nullable Column lookup(Expression.ColumnReference reference) {
-        List<String> parts = reference.parts();
-        int position = reference.position();
         SystemColumns.noteUse(reference.last(), binding.context().schema());
         Scope.Column pinned = binding.pinned(reference);
         if (pinned != null) {
             return pinned;
         }
+        VariableReferences variables = VariableReferences.of(this);
+        return variables == null
+                ? findInScope(reference)
+                : variables.lookup(reference, () -> findInScope(reference));
+    }
+
+    /// The columns that `*` or `name.*` stands for.
+    List<Scope.Column> columnsOf(Expression.Star star) {
+        VariableReferences variables = VariableReferences.of(this);
+        List<Scope.Column> fields = variables == null ? null : variables.fields(star);
+        return fields == null ? Selection.columnsOf(star, scope) : fields;
+    }
+
+    private Scope.@Nullable Column findInScope(Expression.ColumnReference reference) {
+        List<String> parts = reference.parts();
+        int position = reference.position();
         return switch (parts.size()) {
             case 1 -> scope.find(parts.getFirst(), position);
             case 2 -> scope.find(null, parts.get(0), parts.get(1), position);

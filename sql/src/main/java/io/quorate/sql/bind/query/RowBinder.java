@@ -76,7 +76,7 @@ final class RowBinder {
     }
 
     private void addColumns(Expression.Star star, List<Expression> elements) {
-        for (Scope.Column column : Selection.columnsOf(star, expressions.scope())) {
+        for (Scope.Column column : expressions.columnsOf(star)) {
             List<String> parts = new ArrayList<>(star.qualifier());
             parts.add(column.name());
             elements.add(new Expression.ColumnReference(parts, star.position()));
@@ -125,6 +125,11 @@ final class RowBinder {
 
     /// `t.*` where one value is wanted is the row as a whole.
     Expr wholeRow(Expression.Star star) {
+        VariableReferences variables = VariableReferences.of(expressions);
+        Expr record = variables == null ? null : variables.whole(star);
+        if (record != null) {
+            return record;
+        }
         if (star.qualifier().size() != 1) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,

@@ -105,7 +105,7 @@ public final class Selection {
 
     private static List<Output> star(Expression.Star star, ExpressionBinder expressions) {
         List<Output> outputs = new ArrayList<>();
-        List<Scope.Column> columns = columnsOf(star, expressions.scope());
+        List<Scope.Column> columns = expressions.columnsOf(star);
         expressions
                 .binding()
                 .record(found ->

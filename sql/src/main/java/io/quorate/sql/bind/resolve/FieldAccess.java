@@ -163,7 +163,8 @@ public final class FieldAccess {
                 .withDetail(detail);
     }
 
-    private static Expr field(Expr value, int index, RowTypes.Field field) {
+    /// A field that the record is known to have.
+    public static Expr field(Expr value, int index, RowTypes.Field field) {
         return field(
                 value,
                 index,

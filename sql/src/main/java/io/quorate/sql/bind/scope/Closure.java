@@ -30,7 +30,7 @@ public final class Closure {
         this.place = place;
     }
 
-    @Nullable Scope outer() {
+    public @Nullable Scope outer() {
         return outer;
     }
 

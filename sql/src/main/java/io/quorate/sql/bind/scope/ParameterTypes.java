@@ -1,7 +1,10 @@
 package io.quorate.sql.bind.scope;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.nested.Variables;
+import io.quorate.sql.nested.Variables.Variable;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +16,40 @@ public final class ParameterTypes {
     private static final int NUMBER_MAX = 65_535;
 
     private final List<@Nullable SqlType> types;
+
+    /// Null unless the statement is in a routine's body.
+    private @Nullable Variables variables;
+
+    /// By parameter, the variable that it stands for; null where variables become constants.
+    private @Nullable List<Variable> used;
+
+    /// Each variable that the statement names becomes a parameter, and is added to `used`. If that is null, they
+    /// become constants.
+    public static ParameterTypes of(Variables variables, @Nullable List<Variable> used) {
+        ParameterTypes parameters = new ParameterTypes(List.of());
+        parameters.variables = variables;
+        parameters.used = used;
+        return parameters;
+    }
+
+    public @Nullable Variables variables() {
+        return variables;
+    }
+
+    public Expr reference(Variable variable) {
+        if (used == null) {
+            return new Expr.Constant(
+                    variable.valueIn(Check.present(variables, "it has variables").values()),
+                    variable.type());
+        }
+        int index = used.indexOf(variable);
+        if (index < 0) {
+            index = used.size();
+            used.add(variable);
+            types.add(variable.type());
+        }
+        return new Expr.Parameter(index, variable.type());
+    }
 
     public ParameterTypes(List<@Nullable SqlType> declared) {
         this.types = new ArrayList<>(declared);

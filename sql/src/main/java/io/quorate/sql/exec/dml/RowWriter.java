@@ -14,6 +14,7 @@ import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.exec.constraint.ConstraintChecks;
 import io.quorate.sql.exec.constraint.DuplicateKey;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.NestedChanges;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.row.TableRows.IndexEntry;
@@ -21,6 +22,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -180,6 +182,7 @@ final class RowWriter {
     }
 
     void delete(ByteSlice key, @Nullable Object[] row) {
+        requireCurrent(key, row, "deleted");
         compute(row, true);
         for (IndexDescriptor index : table.secondary()) {
             if (rows.isIn(index, row)) {
@@ -196,6 +199,7 @@ final class RowWriter {
             @Nullable Object[] oldRow,
             ByteSlice newKey,
             @Nullable Object[] newRow) {
+        requireCurrent(oldKey, oldRow, "updated");
         compute(oldRow, true);
         for (IndexDescriptor index : table.secondary()) {
             if (!rows.isIn(index, oldRow)) {
@@ -236,6 +240,9 @@ final class RowWriter {
             @Nullable Object[] oldRow,
             ByteSlice newKey,
             @Nullable Object[] newRow) {
+        if (oldKey.equals(newKey)) {
+            requireCurrent(oldKey, oldRow, "updated");
+        }
         // The old row was buffered between the halves without its hidden generated columns.
         compute(oldRow, true);
         ByteSlice newValue = rows.rowValue(newRow);
@@ -258,6 +265,16 @@ final class RowWriter {
             }
         }
         pending.updated(frame.context().deferred(), changed, oldKey, newKey, oldRow, newRow);
+    }
+
+    /// Throws if a function has changed the row since the statement read it.
+    private void requireCurrent(ByteSlice key, @Nullable Object[] row, String verb) {
+        if (NestingTransaction.isWrittenByNested(transaction, key)) {
+            NestingTransaction.showNestedWrites(transaction);
+            if (!rows.rowValue(row).equals(transaction.get(key))) {
+                throw NestedChanges.alreadyModified(verb);
+            }
+        }
     }
 
     private boolean takes(IndexDescriptor index, @Nullable Object[] row) {

@@ -23,6 +23,7 @@ import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -137,6 +138,7 @@ public final class UpsertOperator extends ChangeOperator {
     }
 
     private void carryOut(List<Proposal> batch, RowWriter writer) {
+        NestingTransaction.showNestedWrites(transaction);
         Cancellation.check();
         learn(batch);
         for (Proposal proposal : batch) {

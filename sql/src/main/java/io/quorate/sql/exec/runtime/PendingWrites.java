@@ -10,6 +10,7 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
+import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +47,9 @@ final class PendingWrites implements InternalTransaction {
     /// Writes what waited, in the order in which it came. What comes later, from foreign keys, does not
     /// wait.
     void write() {
+        if (values.keySet().stream().anyMatch(this::isWrittenByNested)) {
+            throw NestedChanges.alreadyModified("written");
+        }
         writes.forEach(Runnable::run);
         writes.clear();
         values.clear();
@@ -110,6 +114,31 @@ final class PendingWrites implements InternalTransaction {
     }
 
     // The rest is forwarded. Reads do not see the writes that wait.
+
+    @Override
+    public Runnable suspendStatement(Nesting nesting) {
+        return ((NestingTransaction) transaction).suspendStatement(nesting);
+    }
+
+    @Override
+    public void showNestedWrites() {
+        NestingTransaction.showNestedWrites(transaction);
+    }
+
+    @Override
+    public boolean isWrittenByNested(ByteSlice key) {
+        return NestingTransaction.isWrittenByNested(transaction, key);
+    }
+
+    @Override
+    public int savepointCount() {
+        return ((NestingTransaction) transaction).savepointCount();
+    }
+
+    @Override
+    public void keepSavepoints(int count) {
+        ((NestingTransaction) transaction).keepSavepoints(count);
+    }
 
     @Override
     public @Nullable Timestamp startedAt() {

@@ -21,6 +21,11 @@ public record RowPortals(
         return open(handle, values, null, _ -> Forwarding.NONE);
     }
 
+    /// For a statement of a routine, which has plans of its own.
+    public RowPortal open(StatementHandle description, RowStatement statement) {
+        return new RowPortal(runner, activity, description, statement, _ -> Forwarding.NONE);
+    }
+
     public RowPortal openForwardable(StatementHandle handle, @Nullable Object[] values) {
         return open(
                 handle,

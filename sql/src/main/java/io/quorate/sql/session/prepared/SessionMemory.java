@@ -54,6 +54,11 @@ public final class SessionMemory implements AutoCloseable {
         return state;
     }
 
+    /// For what can be made again.
+    public MemoryAccount plans() {
+        return plans;
+    }
+
     public StatementMemory statement() {
         return statement;
     }

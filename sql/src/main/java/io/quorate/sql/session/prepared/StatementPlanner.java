@@ -12,11 +12,13 @@ import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.Binder;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.bind.scope.ParameterTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaReads;
 import io.quorate.sql.catalog.SchemaReads.Recorded;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.nested.Variables;
 import io.quorate.sql.optimize.Planner;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.session.plancache.RecordedNames;
@@ -26,6 +28,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,9 @@ public final class StatementPlanner {
     private final Clock clock;
     private final SessionScope session;
     private final SessionMemory memory;
+
+    /// See [#withVariables].
+    private @Nullable Variables inlined;
 
     public StatementPlanner(
             Binder binder,
@@ -192,16 +198,8 @@ public final class StatementPlanner {
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
-        Recorded<Binder.Bound> recorded = bind(statement, schema, declaredTypes, literals);
-        Binder.Bound bound = recorded.result();
         CompiledPlan plan =
-                planning(
-                        statement,
-                        () ->
-                                new CompiledPlan(
-                                        planner().plan(bound.statement()),
-                                        bound.privileges(),
-                                        recorded.reads()));
+                compile(statement, bind(statement, schema, declaredTypes, literals), null);
         plan.forwardability().setLiterals(literals.typed());
         return plan;
     }
@@ -211,24 +209,72 @@ public final class StatementPlanner {
             Schema schema,
             List<@Nullable SqlType> declaredTypes,
             OpenLiterals literals) {
-        memory.statement().plan().release();
-        Function<Schema, Binder.Bound> binding =
-                seen -> {
+        return bind(
+                statement,
+                schema,
+                (_, context) -> {
                     // The plan depends on the types of its parameters, which were looked up before.
                     declaredTypes.stream()
                             .filter(Objects::nonNull)
-                            .forEach(type -> seen.typeByOid(type.oid()));
+                            .forEach(type -> context.schema().typeByOid(type.oid()));
+                    return binder.bindWithPrivileges(
+                            statement, context, () -> parametersOf(declaredTypes), literals);
+                });
+    }
+
+    /// The parameters of a statement, unless it is part of a utility statement in a routine.
+    public ParameterTypes parametersOf(List<@Nullable SqlType> declaredTypes) {
+        Variables variables = inlined;
+        return variables == null
+                ? new ParameterTypes(declaredTypes)
+                : ParameterTypes.of(variables, null);
+    }
+
+    /// Runs a utility statement of a routine, whose queries take the variables' values as constants.
+    ///
+    /// @param variables null if they cannot name any
+    public <T> T withVariables(@Nullable Variables variables, Supplier<T> statement) {
+        Variables outer = inlined;
+        inlined = variables;
+        try {
+            return statement.get();
+        } finally {
+            inlined = outer;
+        }
+    }
+
+    /// Plans a statement that the caller has bound.
+    ///
+    /// @param values null for the generic plan
+    public CompiledPlan compile(
+            Statement statement,
+            Recorded<Binder.Bound> recorded,
+            @Nullable Object @Nullable [] values) {
+        Binder.Bound bound = recorded.result();
+        return planning(
+                statement,
+                () ->
+                        new CompiledPlan(
+                                values == null
+                                        ? planner().plan(bound.statement())
+                                        : planner().plan(bound.statement(), values),
+                                bound.privileges(),
+                                recorded.reads()));
+    }
+
+    /// Binds in the session's scope, and records what is looked up.
+    public Recorded<Binder.Bound> bind(
+            Statement statement, Schema schema, BiFunction<Binder, BindContext, Binder.Bound> how) {
+        memory.statement().plan().release();
+        Function<Schema, Binder.Bound> binding =
+                seen -> {
                     SessionFormat format = session.format();
                     BindContext context =
                             new BindContext(
                                     seen,
                                     session.searchPath(),
                                     format.withNames(new RecordedNames(format.names(), seen)));
-                    return planning(
-                            statement,
-                            () ->
-                                    binder.bindWithPrivileges(
-                                            statement, context, declaredTypes, literals));
+                    return planning(statement, () -> how.apply(binder, context));
                 };
         return session.transactions().resolve(schema, seen -> SchemaReads.record(seen, binding));
     }

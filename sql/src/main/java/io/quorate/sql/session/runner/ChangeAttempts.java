@@ -1,5 +1,6 @@
 package io.quorate.sql.session.runner;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -30,7 +31,7 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
     private final StatementRunner runner;
     private final TransactionState transactions;
     private final RowStatement statement;
-    private final boolean standsAlone;
+    private boolean standsAlone;
     private int failedTransactions;
 
     /// Runs in the current transaction that met a newer row.
@@ -92,6 +93,15 @@ final class ChangeAttempts implements Attempts<StatementResult>, Admission.Trans
 
     @Override
     public boolean retryAfter(QuorateException error) {
+        if (runner.takeNeedsSessionTransaction() && standsAlone) {
+            transactions.abandonAlone();
+            standsAlone = false;
+            restarts = 0;
+            Check.present(statement.lastPlan(), "it has run")
+                    .contention()
+                    .noteNeedsSessionTransaction();
+            return true;
+        }
         Transaction transaction = transactions.current();
         boolean isOptimistic = transaction != null && transaction.isOptimistic();
         if (error.code() == ErrorCode.NEWER_ROW

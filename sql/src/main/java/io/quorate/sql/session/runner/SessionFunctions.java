@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.ClusterLocks;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// What SQL functions and system views reach of their session, whichever statement calls them.
 ///
@@ -17,4 +18,5 @@ public record SessionFunctions(
         SessionSignals signals,
         CatalogCalls catalog,
         ClusterLocks locks,
-        Function<Schema, SystemContext> systemViews) {}
+        Function<Schema, SystemContext> systemViews,
+        Supplier<Bodies> bodies) {}

@@ -7,6 +7,10 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LockCalls;
+import io.quorate.sql.function.Volatility;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.RoutineHost;
+import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.session.locking.AdvisoryLocks;
 import io.quorate.sql.session.setting.Settings;
 import io.quorate.sql.session.state.SessionScope;
@@ -21,8 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// What the functions of one statement see of their session.
 ///
 /// @param schema that the statement is bound against
-record StatementCalls(SessionFunctions functions, Schema schema, Transaction transaction)
-        implements CallContext, CatalogLookup {
+record StatementCalls(
+        SessionFunctions functions,
+        Schema schema,
+        Transaction transaction,
+        StatementContext context)
+        implements CallContext, CatalogLookup, RoutineHost {
     /// Some thirty years.
     private static final long SLEEP_MICROS_MAX = 1_000_000_000_000_000L;
 
@@ -39,6 +47,16 @@ record StatementCalls(SessionFunctions functions, Schema schema, Transaction tra
         if (transactions().isDelegate()) {
             throw GatewayOnly.error();
         }
+    }
+
+    @Override
+    public BodyRunner enter(Volatility volatility) {
+        return functions.bodies().get().enterFunction(context, volatility);
+    }
+
+    @Override
+    public RowStore newRowStore() {
+        return new HeldRowStore(context.workspace().holdRows());
     }
 
     @Override

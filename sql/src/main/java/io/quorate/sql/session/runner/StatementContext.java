@@ -2,13 +2,19 @@ package io.quorate.sql.session.runner;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.exec.CompiledPlan;
 import io.quorate.sql.exec.constraint.DeferredChecks;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.runtime.Stages;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.function.CallContext;
 import io.quorate.sql.plan.explain.Meter;
 import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.NestingTransaction;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a statement: the schema that it is bound against, the transaction that it reads and writes through, and
@@ -23,6 +29,11 @@ public final class StatementContext implements AutoCloseable {
 
     private final Workspaces workspaces;
     private @Nullable Workspace ownWorkspace;
+
+    /// Null unless it was admitted with one.
+    private @Nullable CompiledPlan plan;
+
+    private boolean hidesNestedWrites;
 
     StatementContext(
             SessionFunctions functions,
@@ -72,7 +83,7 @@ public final class StatementContext implements AutoCloseable {
         return new ExecutionContext(
                 transaction(),
                 parameters,
-                new StatementCalls(functions, schema, transaction()),
+                calls(),
                 functions.systemViews().apply(schema),
                 functions.session().transactions()::nextHiddenRow,
                 workspace(),
@@ -81,8 +92,45 @@ public final class StatementContext implements AutoCloseable {
                 stages);
     }
 
+    /// What its functions see of the session.
+    public CallContext calls() {
+        return new StatementCalls(functions, schema, transaction(), this);
+    }
+
+    /// A context for a routine's expressions, which read no table. It begins no statement.
+    public StatementContext forExpressions(Schema current, Transaction running) {
+        return new StatementContext(functions, workspaces, this, current, running);
+    }
+
+    StatementContext running(CompiledPlan admitted) {
+        plan = admitted;
+        return this;
+    }
+
+    /// The tables that its plan writes, whose definitions the functions that it calls must leave alone.
+    public List<TableDescriptor> changedTables() {
+        return plan == null ? List.of() : plan.physical().changedTables();
+    }
+
+    /// Puts the statement aside while a function runs others. The result resumes it.
+    public Runnable suspend(boolean sharesView) {
+        hidesNestedWrites = plan != null && parent == null;
+        return ((NestingTransaction) transaction())
+                .suspendStatement(
+                        sharesView
+                                ? NestingTransaction.Nesting.SAME_VIEW
+                                : hidesNestedWrites
+                                        ? NestingTransaction.Nesting.OWN_VIEWS_HIDDEN
+                                        : NestingTransaction.Nesting.OWN_VIEWS);
+    }
+
     @Override
     public void close() {
+        if (hidesNestedWrites
+                && functions.session().transactions().level()
+                        != TransactionState.Level.READING_ROUTINE) {
+            NestingTransaction.showNestedWrites(transaction());
+        }
         workspaces.close(ownWorkspace);
         ownWorkspace = null;
     }

@@ -48,6 +48,11 @@ public final class StatementRunner {
     /// The tables that the last statement writes. Its errors may come as late as the commit.
     private List<TableDescriptor> changedTables = List.of();
 
+    private boolean isChangingSchema;
+
+    /// See [#requireSessionTransaction].
+    private boolean needsSessionTransaction;
+
     public StatementRunner(
             SessionFunctions functions,
             Workspaces workspaces,
@@ -70,7 +75,7 @@ public final class StatementRunner {
     public StatementResult run(RowStatement statement, boolean inParts, Forwarding forwarding) {
         Cancellation.check();
         transactions.requireUsable();
-        transactions.locks().beginStatement();
+        beginLocks();
         boolean standsAlone = transactions.takeStandsAlone();
         transactions.refreshSchema();
         transactions.clock().beginStatement();
@@ -102,6 +107,7 @@ public final class StatementRunner {
         boolean commitsItself =
                 standsAlone
                         && transactions.isFresh()
+                        && !plan.contention().needsSessionTransaction()
                         && physical.changedTables().stream()
                                 .noneMatch(transactions.temporary()::has);
         return retrying(
@@ -169,7 +175,7 @@ public final class StatementRunner {
 
     /// Begins a statement that has no plan of its own.
     public StatementContext beginUtility() {
-        transactions.locks().beginStatement();
+        beginLocks();
         return new StatementContext(functions, workspaces, null, transactions.schema(), null);
     }
 
@@ -183,7 +189,12 @@ public final class StatementRunner {
                         new Attempts<>() {
                             @Override
                             public T run() {
-                                return changes.runStatement(statement);
+                                isChangingSchema = true;
+                                try {
+                                    return changes.runStatement(statement);
+                                } finally {
+                                    isChangingSchema = false;
+                                }
                             }
 
                             @Override
@@ -293,7 +304,44 @@ public final class StatementRunner {
                 functions, workspaces, parent, schema, transactions.forStatement(schema));
     }
 
+    /// Before a routine writes. If the client's statement was to commit by itself, it begins again in the session's
+    /// transaction, which takes locks at once and commits schema changes and deferred checks too.
+    public void requireSessionTransaction() {
+        if (transactions.isAlone()) {
+            needsSessionTransaction = true;
+            throw new QuorateException(
+                    ErrorCode.NEWER_ROW, "the statement has to run in the session's transaction");
+        }
+    }
+
+    boolean takeNeedsSessionTransaction() {
+        boolean needs = needsSessionTransaction;
+        needsSessionTransaction = false;
+        return needs;
+    }
+
+    /// Whether a DDL statement runs. Another cannot run inside it.
+    public boolean isChangingSchema() {
+        return isChangingSchema;
+    }
+
+    /// What [#visible] goes by. A routine restores it for its caller.
+    public List<TableDescriptor> changedTables() {
+        return changedTables;
+    }
+
+    public void setChangedTables(List<TableDescriptor> tables) {
+        changedTables = tables;
+    }
+
     // The steps.
+
+    /// A retry of the client's statement also releases the session locks that its routines took.
+    private void beginLocks() {
+        if (!transactions.isInRoutine()) {
+            transactions.locks().beginStatement();
+        }
+    }
 
     /// The one retry loop.
     private <T> T retrying(UndoLog.Scope scope, Attempts<T> attempts) {
@@ -319,7 +367,8 @@ public final class StatementRunner {
 
     StatementContext contextOf(Admitted admitted, @Nullable StatementContext parent) {
         return new StatementContext(
-                functions, workspaces, parent, admitted.schema(), admitted.transaction());
+                        functions, workspaces, parent, admitted.schema(), admitted.transaction())
+                .running(admitted.plan());
     }
 
     /// @param commitsItself whether no later statement could make up for a deferred constraint

@@ -10,6 +10,7 @@ import io.quorate.sql.parse.PasswordText;
 import io.quorate.sql.session.service.Cancels;
 import io.quorate.sql.session.setting.Settings;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a session does and since when. Its own thread records it, others read it, and `statement_timeout` counts from it.
@@ -23,6 +24,7 @@ public final class Activity {
     private final Client client;
     private final Settings settings;
     private final Cancels cancels;
+    private final BooleanSupplier isInRoutine;
     private final long startNanos;
     private volatile Moment moment;
     private volatile @Nullable IndexProgress progress;
@@ -36,7 +38,13 @@ public final class Activity {
             String query,
             String application) {}
 
-    public Activity(Clock clock, Client client, Settings settings, Cancels cancels) {
+    public Activity(
+            Clock clock,
+            Client client,
+            Settings settings,
+            Cancels cancels,
+            BooleanSupplier isInRoutine) {
+        this.isInRoutine = isInRoutine;
         this.settings = settings;
         this.cancels = cancels;
         this.clock = clock;
@@ -45,10 +53,12 @@ public final class Activity {
         moment = new Moment(State.IDLE, startNanos, null, null, "", application());
     }
 
-    /// A statement begins to run, or goes on.
+    /// A statement begins to run, or goes on. Those of a routine count as part of the client's.
     public void runs(String text) {
-        startTimeout();
-        receives(text);
+        if (!isInRoutine.getAsBoolean()) {
+            startTimeout();
+            receives(text);
+        }
     }
 
     public void startTimeout() {

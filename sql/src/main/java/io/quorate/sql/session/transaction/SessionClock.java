@@ -15,6 +15,7 @@ public final class SessionClock {
     private long transactionMicros;
     private boolean isFirstStatement;
     private long statementMicros;
+    private boolean isInRoutine;
 
     /// When a forwarded statement arrived, by the monotonic clock; null in a client's session.
     private volatile @Nullable Long arrivedNanos;
@@ -48,7 +49,7 @@ public final class SessionClock {
 
     /// For a statement of the client. The first begins at the same time as its transaction.
     public void beginStatement() {
-        if (arrivedNanos != null) {
+        if (arrivedNanos != null || isInRoutine) {
             return;
         }
         long begun = transactionMicros();
@@ -62,6 +63,11 @@ public final class SessionClock {
         transactionMicros = gatewayTransactionMicros;
         statementMicros = gatewayStatementMicros;
         arrivedNanos = clock.nanos();
+    }
+
+    /// The statements of a routine have the time of the client's.
+    void setInRoutine(boolean isInside) {
+        isInRoutine = isInside;
     }
 
     void endTransaction() {

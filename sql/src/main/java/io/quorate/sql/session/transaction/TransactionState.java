@@ -87,6 +87,17 @@ public final class TransactionState {
     /// Begins the transactions of a delegate; null in a client's session.
     private @Nullable Function<TransactionOptions, Transaction> delegated;
 
+    private Level level = Level.CLIENT;
+
+    /// Who runs the statements.
+    public enum Level {
+        CLIENT,
+        /// A procedure, a DO block or a VOLATILE function.
+        ROUTINE,
+        /// Another function, whose statements keep the view of the calling one.
+        READING_ROUTINE
+    }
+
     private enum Block {
         NONE,
         IMPLICIT,
@@ -157,7 +168,8 @@ public final class TransactionState {
         undo.register(always, settings::mark, settings::rollbackTo, Settings.Mark::bytesBeyond);
         undo.register(always, channels::mark, channels::rollbackTo);
         undo.register(
-                savepoint,
+                // A function that the statement called may have changed the schema.
+                Set.of(UndoLog.Scope.SAVEPOINT, UndoLog.Scope.ROW_RETRY),
                 () -> changes == null ? SchemaTransaction.Mark.NONE : changes.mark(),
                 mark -> {
                     if (changes != null) {
@@ -195,9 +207,9 @@ public final class TransactionState {
         return block == Block.EXPLICIT || block == Block.FAILED;
     }
 
-    /// Whether the running statement is in a transaction block, explicit or implicit.
+    /// Whether the running statement is in a transaction block, explicit or implicit, or in a routine.
     public boolean isInBlock() {
-        return isInScript || isExplicit();
+        return isInScript || isExplicit() || isInRoutine();
     }
 
     /// Whether nothing has run in the transaction yet.
@@ -218,7 +230,7 @@ public final class TransactionState {
     public boolean takeStandsAlone() {
         boolean isLast = isSyncExpected;
         isSyncExpected = false;
-        return isLast && isFresh();
+        return isLast && isFresh() && !isInRoutine();
     }
 
     /// At a Sync or an error.
@@ -372,7 +384,10 @@ public final class TransactionState {
 
     /// See [SchemaTransaction#allowsLoadInto]. A rollback to a savepoint could not take such rows back.
     public boolean allowsLoadInto(TableDescriptor table) {
-        return changes != null && savepoints.size() == 0 && changes.allowsLoadInto(table);
+        return changes != null
+                && savepoints.size() == 0
+                && !isInRoutine()
+                && changes.allowsLoadInto(table);
     }
 
     /// Takes the table locks of a statement. False if it has to be planned again, since it may have waited.
@@ -385,6 +400,9 @@ public final class TransactionState {
     /// The transaction for a statement bound against `bound`, with a snapshot not older than that schema.
     public Transaction forStatement(Schema bound) {
         Transaction open = open();
+        if (level == Level.READING_ROUTINE) {
+            return open;
+        }
         if (!isUnused) {
             open.beginStatement();
         } else if (!guard.isFixed()) {
@@ -496,9 +514,9 @@ public final class TransactionState {
         long lockTimeoutMillis = settings.forStatements().lockTimeoutMillis();
         if (isReadOnly() && schema().temporaryNamespace() != null) {
             // It may write temporary tables, which nobody else sees, so nothing needs validation.
-            Isolation level =
+            Isolation weaker =
                     isolation() == Isolation.SERIALIZABLE ? Isolation.REPEATABLE_READ : isolation();
-            return new TransactionOptions(level, mode, false, autocommit, lockTimeoutMillis);
+            return new TransactionOptions(weaker, mode, false, autocommit, lockTimeoutMillis);
         }
         return new TransactionOptions(
                 isolation(), mode, isReadOnly(), autocommit, lockTimeoutMillis);
@@ -519,6 +537,7 @@ public final class TransactionState {
         Catalog now = schemas.catalog();
         return settings.forStatements().readConsistency() == ReadConsistency.LEADER
                 && snapshot == Snapshot.CURRENT
+                && !isInRoutine()
                 && !changesSchema()
                 && bound.catalog() == now
                 && !temporary.hasCachingSequence()
@@ -573,6 +592,7 @@ public final class TransactionState {
     public boolean mayReadNewest() {
         return isolation() == Isolation.READ_COMMITTED
                 && settings.forStatements().readConsistency() == ReadConsistency.LEADER
+                && level != Level.READING_ROUTINE
                 && !isDelegate();
     }
 
@@ -588,6 +608,26 @@ public final class TransactionState {
         return settings.forStatements().stalenessMillisMax() * 1_000_000;
     }
 
+    // Routines.
+
+    public Level level() {
+        return level;
+    }
+
+    public void setLevel(Level newLevel) {
+        level = newLevel;
+        clock.setInRoutine(isInRoutine());
+    }
+
+    public boolean isInRoutine() {
+        return level != Level.CLIENT;
+    }
+
+    /// Whether the transaction is one of [#beginAlone], which commits nothing but its statement's rows.
+    public boolean isAlone() {
+        return block == Block.NONE && transaction != null;
+    }
+
     // Savepoints.
 
     public void savepoint(String name) {
@@ -595,7 +635,11 @@ public final class TransactionState {
     }
 
     public void release(String name) {
-        int index = savepoints.indexOf(name);
+        release(savepoints.indexOf(name));
+    }
+
+    /// Keeps so many savepoints.
+    public void release(int index) {
         if (isReadOnly() && !savepoints.get(index).wasReadOnly() && !snapshot.isPast()) {
             settings.set("transaction_read_only", "off", false, Settings.Phase.BEFORE_FIRST_QUERY);
         }
@@ -604,10 +648,14 @@ public final class TransactionState {
     }
 
     public void rollbackTo(String name) {
-        int index = savepoints.indexOf(name);
+        rollbackTo(savepoints.indexOf(name));
+        block = Block.EXPLICIT;
+    }
+
+    /// @param index how many savepoints are before it
+    public void rollbackTo(int index) {
         savepoints.keep(index + 1);
         savepoints.get(index).mark().restore();
-        block = Block.EXPLICIT;
         listeners.forEach(listener -> listener.rollbackTo(index));
     }
 

@@ -247,7 +247,11 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     public Execution run(Query query) {
         return start(
                 services.binder()
-                        .bindWithPrivileges(query, bindContext(), List.of(), OpenLiterals.none()));
+                        .bindWithPrivileges(
+                                query,
+                                bindContext(),
+                                () -> planner.parametersOf(List.of()),
+                                OpenLiterals.none()));
     }
 
     private Execution start(Binder.Bound bound) {

@@ -23,6 +23,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.session.body.ClientStatements;
 import io.quorate.sql.session.copy.CopyStatements;
 import io.quorate.sql.session.portal.Cursors;
 import io.quorate.sql.session.portal.EmptyPortal;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Prepares any statement and makes its portal. One without a plan is a utility statement, and goes to the class of its
 /// family when it runs.
-public final class StatementDispatcher {
+public final class StatementDispatcher implements ClientStatements {
     private final Services services;
     private final SessionScope session;
     private final TransactionState transactions;
@@ -122,6 +123,17 @@ public final class StatementDispatcher {
                 : handle;
     }
 
+    @Override
+    public StatementHandle prepareUtility(String text, Statement statement) {
+        return prepare(text, statement, List.of());
+    }
+
+    @Override
+    public RowPortals portals() {
+        return portals;
+    }
+
+    @Override
     public Portal portal(StatementHandle handle, @Nullable Object[] values) {
         memory.use(handle);
         if (handle.isEmpty()) {

@@ -1,0 +1,135 @@
+package io.quorate.sql.nested;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.type.SessionFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements of one call of a routine, in the transaction of its caller. Statements are planned when they first
+/// run, and again after schema changes. Privileges are checked at each run.
+///
+/// The language adds the CONTEXT lines of errors, by [#within] and [#inStatement].
+public interface BodyRunner extends AutoCloseable {
+    /// Takes the rows of a statement.
+    interface RowSink {
+        RowSink DISCARD = (_, _) -> {};
+
+        /// It may keep the array, and must not run statements.
+        void row(List<OutputColumn> columns, @Nullable Object[] values);
+    }
+
+    /// @param columns null if the statement is not of a kind that returns rows
+    /// @param rowCount the rows that were changed, or else returned
+    record Result(@Nullable List<OutputColumn> columns, long rowCount) {}
+
+    /// Adds a line to an error's CONTEXT, and drops its position, which is not in the client's text.
+    static QuorateException within(QuorateException error, String line) {
+        String inner = error.context();
+        return error.withContext(inner == null ? line : inner + "\n" + line).withPosition(0);
+    }
+
+    /// As [#within], with the line that PostgreSQL adds unless the error points into the statement.
+    static QuorateException inStatement(QuorateException error, String kind, String text) {
+        return error.position() > 0 ? error : within(error, kind + " \"" + text + "\"");
+    }
+
+    // Preparing.
+
+    /// What the session keeps under a key, such as a parsed body with its statements; made if it has none. The least
+    /// recently used are dropped.
+    ///
+    /// @param characters of the source text, by which its memory is counted
+    <T> T cached(Object key, Class<T> type, int characters, Supplier<T> maker);
+
+    /// Looks up no name yet.
+    BodyStatement prepare(String text, Statement tree);
+
+    /// Parses a text and gives each of its statements to `action`. They are counted as memory meanwhile.
+    void forEachStatement(String script, Consumer<BodyStatement> action);
+
+    /// Binds a query or a change of rows without running it. Null if it returns no rows, or is of another kind.
+    @Nullable List<OutputColumn> describe(BodyStatement statement, Variables variables);
+
+    /// @param kind as CONTEXT calls it, such as `SQL expression`
+    BodyExpression prepareExpression(String kind, String text, Query query);
+
+    /// The value that a variable has after `variable[i].field := value`.
+    BodyExpression prepareAssignment(
+            String text, Expression variable, DataStatement.Target part, Expression value);
+
+    // Types.
+
+    /// Changes whenever names may have come to mean other objects.
+    long namesVersion();
+
+    BodyType typeOf(TypeName name);
+
+    /// `relation.column%TYPE`.
+    BodyType typeOfColumn(QualifiedName relation, String column);
+
+    /// `relation%ROWTYPE`.
+    BodyType typeOfRow(QualifiedName relation);
+
+    /// Throws unless a value of a domain's base type meets its constraints.
+    void checkDomain(@Nullable Object value, BodyType type);
+
+    // Running.
+
+    /// Null also if it finds no row. One without tables and subqueries costs no statement. Errors have its CONTEXT line.
+    @Nullable Object evaluate(BodyExpression expression, Variables variables);
+
+    /// Runs any statement but transaction control and COPY.
+    ///
+    /// @param rowsMax a query stops after so many rows; 0 for all. A change always runs to its end
+    Result run(BodyStatement statement, Variables variables, int rowsMax, RowSink sink);
+
+    /// Begins a statement whose rows are read while others run. They do not see what those write. Throws 42P11 if it
+    /// returns no rows.
+    BodyRows open(BodyStatement statement, Variables variables);
+
+    /// Adds a notice for the client. If the client's statement runs again, it is taken back.
+    void notice(Notice notice);
+
+    SessionFormat format();
+
+    // The session's cursors.
+
+    /// Returns its name.
+    ///
+    /// @param name null for a new one
+    String openCursor(
+            @Nullable String name, BodyStatement query, Variables variables, boolean scrolls);
+
+    boolean hasCursor(String name);
+
+    Result fetch(UtilityStatement.Fetch fetch, RowSink sink);
+
+    void closeCursor(String name);
+
+    // Transaction control.
+
+    /// Runs work as a subtransaction. An error that `isHandled` accepts undoes the work and is returned; null if there was
+    /// none. Internal restarts, cancels and failures of the cluster are not offered to it.
+    @Nullable QuorateException attempt(Runnable work, Predicate<QuorateException> isHandled);
+
+    /// Ends the transaction and goes on in a new one. Throws 2D000 unless all callers are procedures or DO blocks outside
+    /// transaction blocks and subtransactions.
+    ///
+    /// @param chains whether the new one has the same isolation level and access mode
+    void endTransaction(boolean commits, boolean chains);
+
+    @Override
+    void close();
+}

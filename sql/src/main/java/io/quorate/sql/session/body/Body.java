@@ -1,0 +1,667 @@
+package io.quorate.sql.session.body;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.MemoryAccount.Reservation;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.api.Portal;
+import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.ddl.lease.SchemaPin;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.function.CallContext;
+import io.quorate.sql.nested.BodyExpression;
+import io.quorate.sql.nested.BodyRows;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.Variables;
+import io.quorate.sql.parse.ParsedStatement;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.portal.NamedPortal;
+import io.quorate.sql.session.portal.QueryPortal;
+import io.quorate.sql.session.portal.RowPortal;
+import io.quorate.sql.session.prepared.SelectInto;
+import io.quorate.sql.session.prepared.StatementHandle;
+import io.quorate.sql.session.prepared.StatementKinds;
+import io.quorate.sql.session.runner.Forwarding;
+import io.quorate.sql.session.runner.RowStatement;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementResult;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.setting.Settings;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.txn.api.Transaction;
+import io.quorate.txn.internal.NestingTransaction;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One call of a routine. The calling statement is suspended only when the first statement runs, so a function that only
+/// computes costs the transaction nothing.
+final class Body implements BodyRunner {
+    private static final @Nullable Object[] NO_VALUES = {};
+
+    enum Kind {
+        /// A STABLE or IMMUTABLE function.
+        READING,
+        VOLATILE,
+        /// A procedure or DO block that may end the transaction.
+        PROCEDURE,
+        ATOMIC_PROCEDURE
+    }
+
+    private final SessionBodies bodies;
+    private final SessionScope session;
+    private final TransactionState transactions;
+    private final StatementRunner runner;
+    private final @Nullable Body parent;
+    private final StatementContext caller;
+    private final Kind kind;
+    private final int depth;
+    private final List<TableDescriptor> callerTables;
+    private final List<LoopRows> loops = new ArrayList<>(0);
+
+    /// Null until the caller is suspended.
+    private @Nullable Runnable resumeCaller;
+
+    private int subtransactions;
+
+    // For simple expressions.
+    private @Nullable CallContext calls;
+    private long callsVersion;
+    private @Nullable Transaction callsTransaction;
+
+    private record DomainKey(String schema, String name, SqlType base) {}
+
+    Body(SessionBodies bodies, @Nullable Body parent, StatementContext caller, Kind kind) {
+        this.bodies = bodies;
+        this.parent = parent;
+        this.caller = caller;
+        this.kind = kind;
+        session = bodies.session();
+        transactions = session.transactions();
+        runner = bodies.runner();
+        depth = parent == null ? 1 : parent.depth + 1;
+        callerTables = runner.changedTables();
+    }
+
+    int depth() {
+        return depth;
+    }
+
+    TransactionState.Level level() {
+        return kind == Kind.READING
+                ? TransactionState.Level.READING_ROUTINE
+                : TransactionState.Level.ROUTINE;
+    }
+
+    boolean mayEndTransaction() {
+        return kind == Kind.PROCEDURE && subtransactions == 0;
+    }
+
+    // Preparing.
+
+    @Override
+    public <T> T cached(Object key, Class<T> type, int characters, Supplier<T> maker) {
+        return bodies.cache().get(key, type, characters, maker);
+    }
+
+    @Override
+    public BodyStatement prepare(String text, Statement tree) {
+        return new BodyPlan("SQL statement", text, SelectInto.asCreateTable(tree), null);
+    }
+
+    @Override
+    public void forEachStatement(String script, Consumer<BodyStatement> action) {
+        Reservation syntax = bodies.memory().statement().syntax();
+        long before = syntax.bytes();
+        try {
+            for (ParsedStatement parsed : Parser.parseScript(script)) {
+                action.accept(prepare(parsed.text(), parsed.statement()));
+            }
+        } finally {
+            syntax.resize(Math.min(before, syntax.bytes()));
+        }
+    }
+
+    @Override
+    public @Nullable List<OutputColumn> describe(BodyStatement statement, Variables variables) {
+        if (!StatementKinds.hasPlan(statement.tree())) {
+            return null;
+        }
+        BoundStatement bound = bind((BodyPlan) statement, session.schema(), variables).statement();
+        return bound.returnsRows() ? bound.columns() : null;
+    }
+
+    @Override
+    public BodyExpression prepareExpression(String contextKind, String text, Query query) {
+        return new BodyPlan(contextKind, text, query, null);
+    }
+
+    @Override
+    public BodyExpression prepareAssignment(
+            String text, Expression variable, DataStatement.Target part, Expression value) {
+        return new BodyPlan(
+                "PL/pgSQL assignment",
+                text,
+                Statements.valueOf(value, TypeName.system("text", 0)),
+                new BodyPlan.Part(variable, part, value));
+    }
+
+    private BodyPlan.Bound bind(BodyPlan plan, Schema schema, Variables variables) {
+        return plan.bind(bodies.planner(), schema, session.searchPath(), variables);
+    }
+
+    // Types.
+
+    @Override
+    public long namesVersion() {
+        return bodies.namesVersion();
+    }
+
+    @Override
+    public BodyType typeOf(TypeName name) {
+        return BodyTypes.named(session, name);
+    }
+
+    @Override
+    public BodyType typeOfColumn(QualifiedName relation, String column) {
+        return BodyTypes.column(session, relation, column);
+    }
+
+    @Override
+    public BodyType typeOfRow(QualifiedName relation) {
+        return BodyTypes.row(session, relation);
+    }
+
+    @Override
+    public void checkDomain(@Nullable Object value, BodyType type) {
+        TypeDescriptor domain = session.schema().type(type.domain());
+        if (domain == null) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT,
+                    "type with OID " + type.domain() + " does not exist");
+        }
+        BodyPlan check =
+                cached(
+                        new DomainKey(domain.schema(), domain.name(), type.type()),
+                        BodyPlan.class,
+                        0,
+                        () ->
+                                new BodyPlan(
+                                        "SQL expression",
+                                        "$1",
+                                        BodyTypes.domainCheck(domain),
+                                        null));
+        evaluate(check, Variables.numbered(List.of(type.type()), new Object[] {value}));
+    }
+
+    // Expressions.
+
+    @Override
+    public @Nullable Object evaluate(BodyExpression expression, Variables variables) {
+        BodyPlan plan = (BodyPlan) expression;
+        long version = bodies.namesVersion();
+        BodyPlan.Bound bound = plan.knownAt(version, variables);
+        if (bound == null) {
+            bound = validate(plan, version, variables);
+        }
+        SimpleExpression simple = bound.simple();
+        if (simple == null) {
+            return evaluateQuery(plan, variables);
+        }
+        if (simple.callsRoutine() && !transactions.isDelegate()) {
+            suspendCaller();
+            transactions.forStatement(session.schema());
+        }
+        if (simple.mayChangeSession()) {
+            bodies.noteChange();
+        }
+        Object value =
+                simple.evaluator()
+                        .evaluate(Frame.ofExpressions(calls(version)), variables.values());
+        plan.gave(simple.type());
+        return value;
+    }
+
+    private BodyPlan.Bound validate(BodyPlan plan, long version, Variables variables) {
+        try {
+            BodyPlan.Bound bound = bind(plan, session.schema(), variables);
+            if (bound.statement().columns().size() != 1) {
+                int count = bound.statement().columns().size();
+                throw new QuorateException(
+                                ErrorCode.SYNTAX_ERROR, "query returned " + count + " columns")
+                        .withContext("query: " + plan.text())
+                        .withPosition(1);
+            }
+            if (bound.simple() != null) {
+                bound.validate(version, session.principal());
+            }
+            return bound;
+        } catch (QuorateException error) {
+            throw BodyRunner.inStatement(error, plan.kind(), plan.text());
+        }
+    }
+
+    private @Nullable Object evaluateQuery(BodyPlan plan, Variables variables) {
+        @Nullable Object[] first = new Object[1];
+        Result result;
+        try {
+            result = run(plan, variables, 2, (_, values) -> first[0] = values[0]);
+        } catch (QuorateException error) {
+            throw BodyRunner.inStatement(error, plan.kind(), plan.text());
+        }
+        if (result.rowCount() > 1) {
+            throw new QuorateException(
+                            ErrorCode.CARDINALITY_VIOLATION, "query returned more than one row")
+                    .withContext("query: " + plan.text());
+        }
+        plan.gave(BodyType.of(Check.present(result.columns(), "it is a query").getFirst()));
+        return first[0];
+    }
+
+    private CallContext calls(long version) {
+        Transaction transaction = transactions.current();
+        if (calls != null && callsVersion == version && callsTransaction == transaction) {
+            return calls;
+        }
+        Schema schema = session.schema();
+        callsTransaction = transaction == null ? transactions.forStatement(schema) : transaction;
+        callsVersion = version;
+        calls = caller.forExpressions(schema, callsTransaction).calls();
+        return calls;
+    }
+
+    // Statements.
+
+    @Override
+    public Result run(BodyStatement statement, Variables variables, int rowsMax, RowSink sink) {
+        beginStatement();
+        try {
+            return StatementKinds.hasPlan(statement.tree())
+                    ? runPlanned((BodyPlan) statement, variables, rowsMax, sink)
+                    : runUtility(statement, variables, rowsMax, sink);
+        } catch (QuorateException error) {
+            throw runner.visible(error);
+        } finally {
+            bodies.noteChange();
+        }
+    }
+
+    private Result runPlanned(BodyPlan plan, Variables variables, int rowsMax, RowSink sink) {
+        RowStatement statement = rowStatement(plan, variables);
+        try (StatementResult result = runner.run(statement, false, Forwarding.NONE)) {
+            PhysicalPlan physical = Check.present(statement.lastPlan(), "it has run").physical();
+            long[] rows = new long[1];
+            result.fetch(
+                    rowsMax,
+                    values -> {
+                        rows[0]++;
+                        sink.row(physical.columns(), values);
+                    });
+            return new Result(
+                    physical.returnsRows() ? physical.columns() : null,
+                    physical.kind() == PhysicalPlan.Kind.SELECT ? rows[0] : result.affectedRows());
+        }
+    }
+
+    private RowStatement rowStatement(BodyPlan plan, Variables variables) {
+        transactions.refreshSchema();
+        BodyPlan.Bound first = bind(plan, session.schema(), variables);
+        @Nullable Object[] values = first.parameters(variables);
+        return new RowStatement(
+                schema -> {
+                    BodyPlan.Bound bound = bind(plan, schema, variables);
+                    if (!bound.hasParametersOf(first)) {
+                        throw SchemaPin.schemaChanged();
+                    }
+                    CompiledPlan compiled =
+                            bound.planFor(
+                                    bodies.planner(),
+                                    session.settings().forStatements().planCacheMode(),
+                                    values);
+                    admit(plan, compiled.physical(), schema);
+                    return compiled;
+                },
+                values,
+                null);
+    }
+
+    private void admit(BodyPlan statement, PhysicalPlan plan, Schema schema) {
+        if (plan.writes()) {
+            requireWrites(() -> BodyRules.commandOf(statement, plan));
+        }
+        if (kind != Kind.READING) {
+            return;
+        }
+        // The snapshot is the caller's, and may lack the rows of a newer index or table.
+        Schema atSnapshot = schemaAtSnapshot();
+        for (TableDescriptor planned : plan.access().scanned()) {
+            TableDescriptor now = schema.table(planned.oid());
+            TableDescriptor then = atSnapshot.table(planned.oid());
+            if (now != null
+                    && (then == null || then.version() != now.version())
+                    && !transactions.hasChanged(now)
+                    && !transactions.temporary().has(now)) {
+                throw SchemaPin.schemaChanged();
+            }
+        }
+    }
+
+    private Schema schemaAtSnapshot() {
+        return parent != null && parent.kind == Kind.READING
+                ? parent.schemaAtSnapshot()
+                : caller.schema();
+    }
+
+    private void requireWrites(Supplier<String> command) {
+        if (kind == Kind.READING) {
+            throw BodyRules.notInReadingFunction(command.get());
+        }
+        runner.requireSessionTransaction();
+    }
+
+    private Result runUtility(
+            BodyStatement statement, Variables variables, int rowsMax, RowSink sink) {
+        Statement tree = statement.tree();
+        StatementHandle handle = prepareUtility(statement);
+        List<OutputColumn> columns = handle.outputs();
+        Schema before = session.schema();
+        long[] rows = new long[1];
+        Portal.Outcome outcome;
+        try (Portal portal = bodies.client().portal(handle, NO_VALUES)) {
+            Portal.RowSink counted =
+                    values -> {
+                        rows[0]++;
+                        sink.row(Check.present(columns, "it returns rows"), values);
+                    };
+            outcome =
+                    bodies.planner()
+                            .withVariables(
+                                    BodyRules.takesVariables(tree) ? variables : null,
+                                    () -> portal.execute(rowsMax, counted));
+        }
+        if (StatementKinds.changesSchema(tree) || tree instanceof UtilityStatement.Rebuild) {
+            requireTablesInUseUnchanged(statement, before);
+        }
+        return new Result(columns, columns == null ? countOf(outcome) : rows[0]);
+    }
+
+    private StatementHandle prepareUtility(BodyStatement statement) {
+        BodyRules.requireAllowed(statement);
+        requireWrites(() -> BodyRules.commandOf(statement));
+        Statement tree = statement.tree();
+        if (runner.isChangingSchema()
+                && (StatementKinds.changesSchema(tree)
+                        || tree instanceof UtilityStatement.Rebuild)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    BodyRules.commandOf(statement)
+                            + " is not supported in a function that a schema change calls");
+        }
+        return bodies.client().prepareUtility(statement.text(), tree);
+    }
+
+    /// The number at the end of a command tag.
+    private static long countOf(Portal.Outcome outcome) {
+        if (outcome instanceof Portal.Outcome.Complete(String tag)
+                && Character.isDigit(tag.charAt(tag.length() - 1))) {
+            return Long.parseLong(tag.substring(tag.lastIndexOf(' ') + 1));
+        }
+        return 0;
+    }
+
+    /// The suspended statements go on writing by the descriptors that they were planned with.
+    private void requireTablesInUseUnchanged(BodyStatement statement, Schema before) {
+        Schema after = session.schema();
+        for (Body each = this; each != null; each = each.parent) {
+            for (TableDescriptor table : each.caller.changedTables()) {
+                if (!Objects.equals(before.table(table.oid()), after.table(table.oid()))) {
+                    throw new QuorateException(
+                            ErrorCode.OBJECT_IN_USE,
+                            "cannot "
+                                    + BodyRules.commandOf(statement)
+                                    + " \""
+                                    + table.name()
+                                    + "\" because it is being used by active queries in this session");
+                }
+            }
+        }
+    }
+
+    @Override
+    public BodyRows open(BodyStatement statement, Variables variables) {
+        beginStatement();
+        try {
+            Opened opened = portalOf(statement, variables);
+            Portal portal = opened.portal();
+            if (portal instanceof QueryPortal query) {
+                query.declare();
+            }
+            LoopRows rows =
+                    new LoopRows(
+                            portal instanceof RowPortal ran
+                                    ? ran.plan().physical().columns()
+                                    : Check.present(opened.description().outputs(), "it has rows"),
+                            (rowsMax, sink) ->
+                                    portal.execute(rowsMax, sink)
+                                            instanceof Portal.Outcome.Suspended,
+                            bodies.workspaces(),
+                            closed -> {
+                                loops.remove(closed);
+                                portal.close();
+                            });
+            loops.add(rows);
+            if (!(portal instanceof QueryPortal query && query.isStable())) {
+                bodies.planner()
+                        .withVariables(
+                                BodyRules.takesVariables(statement.tree()) ? variables : null,
+                                () -> {
+                                    rows.materialize();
+                                    return rows;
+                                });
+            }
+            return rows;
+        } finally {
+            bodies.noteChange();
+        }
+    }
+
+    private record Opened(StatementHandle description, Portal portal) {}
+
+    /// For a statement that returns rows. It has not begun.
+    private Opened portalOf(BodyStatement statement, Variables variables) {
+        ClientStatements client = bodies.client();
+        boolean hasPlan = StatementKinds.hasPlan(statement.tree());
+        RowStatement planned = hasPlan ? rowStatement((BodyPlan) statement, variables) : null;
+        StatementHandle description =
+                hasPlan
+                        ? StatementHandle.ofUtility(
+                                session,
+                                statement.tree(),
+                                statement.text(),
+                                describe(statement, variables))
+                        : prepareUtility(statement);
+        if (!description.returnsRows()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_CURSOR_DEFINITION,
+                    "cannot open " + BodyRules.commandOf(statement) + " query as cursor");
+        }
+        return new Opened(
+                description,
+                planned == null
+                        ? client.portal(description, NO_VALUES)
+                        : client.portals().open(description, planned));
+    }
+
+    private void beginStatement() {
+        ClientStatements _ = bodies.client();
+        Cancellation.step();
+        suspendCaller();
+    }
+
+    /// CALL and DO hold nothing in the transaction that their statements could disturb.
+    private void suspendCaller() {
+        if (resumeCaller == null && (kind == Kind.READING || kind == Kind.VOLATILE)) {
+            resumeCaller = caller.suspend(kind == Kind.READING);
+        }
+    }
+
+    @Override
+    public void notice(Notice notice) {
+        session.notice(notice);
+    }
+
+    @Override
+    public SessionFormat format() {
+        return session.format();
+    }
+
+    // Cursors.
+
+    @Override
+    public String openCursor(
+            @Nullable String name, BodyStatement query, Variables variables, boolean scrolls) {
+        beginStatement();
+        runner.requireSessionTransaction();
+        try {
+            Opened opened = portalOf(query, variables);
+            return bodies.cursors().open(name, opened.description(), opened.portal(), scrolls);
+        } finally {
+            bodies.noteChange();
+        }
+    }
+
+    @Override
+    public boolean hasCursor(String name) {
+        beginStatement();
+        return bodies.cursors().has(name);
+    }
+
+    @Override
+    public Result fetch(UtilityStatement.Fetch fetch, RowSink sink) {
+        beginStatement();
+        runner.requireSessionTransaction();
+        NamedPortal cursor = bodies.cursors().move(fetch.cursor().text());
+        List<OutputColumn> columns =
+                Objects.requireNonNullElse(
+                        ((StatementHandle) cursor.statement()).outputs(), List.of());
+        try (Portal portal = cursor.fetch(fetch)) {
+            return new Result(columns, countOf(portal.execute(0, row -> sink.row(columns, row))));
+        } finally {
+            bodies.noteChange();
+        }
+    }
+
+    @Override
+    public void closeCursor(String name) {
+        beginStatement();
+        runner.requireSessionTransaction();
+        bodies.cursors().close(name);
+    }
+
+    // Transaction control.
+
+    @Override
+    public @Nullable QuorateException attempt(
+            Runnable work, Predicate<QuorateException> isHandled) {
+        beginStatement();
+        int index = transactions.savepointCount();
+        int earlier =
+                transactions.current() instanceof NestingTransaction open
+                        ? open.savepointCount()
+                        : 0;
+        int enclosing = subtransactions;
+        // No client can name it.
+        transactions.savepoint("");
+        subtransactions++;
+        try {
+            work.run();
+            return null;
+        } catch (QuorateException error) {
+            if (!BodyRules.mayHandle(error, transactions) || !isHandled.test(error)) {
+                throw error;
+            }
+            Cancellation.check();
+            transactions.rollbackTo(index);
+            return error;
+        } finally {
+            subtransactions = enclosing;
+            transactions.release(index);
+            if (transactions.current() instanceof NestingTransaction open) {
+                open.keepSavepoints(earlier);
+            }
+            bodies.noteChange();
+        }
+    }
+
+    @Override
+    public void endTransaction(boolean commits, boolean chains) {
+        if (!mayEndTransaction()) {
+            throw new QuorateException(
+                    ErrorCode.INVALID_TRANSACTION_TERMINATION,
+                    kind == Kind.PROCEDURE
+                            ? "cannot "
+                                    + (commits ? "commit" : "roll back")
+                                    + " while a subtransaction is active"
+                            : "invalid transaction termination");
+        }
+        Cancellation.check();
+        for (Body each = this; each != null; each = each.parent) {
+            each.loops.forEach(LoopRows::materialize);
+        }
+        Settings settings = session.settings();
+        Map<String, String> modes = new LinkedHashMap<>();
+        if (chains) {
+            Settings.TRANSACTION_MODES.forEach(name -> modes.put(name, settings.require(name)));
+        }
+        bodies.noteChange();
+        if (commits) {
+            runner.commit();
+        } else {
+            transactions.rollback();
+        }
+        modes.forEach((name, value) ->
+                settings.set(name, value, true, Settings.Phase.BEFORE_FIRST_QUERY));
+    }
+
+    @Override
+    public void close() {
+        try {
+            while (!loops.isEmpty()) {
+                loops.getLast().close();
+            }
+        } finally {
+            bodies.resume(parent);
+            runner.setChangedTables(callerTables);
+            if (resumeCaller != null) {
+                resumeCaller.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.quorate.sql.session.body;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.bind.Binder;
+import io.quorate.sql.bind.scope.OpenLiterals;
+import io.quorate.sql.bind.scope.ParameterTypes;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.SchemaReads.Recorded;
+import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.nested.BodyExpression;
+import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.Variables;
+import io.quorate.sql.nested.Variables.Variable;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.session.plancache.PlanChoice;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A statement or expression of a routine, and what it was last bound to.
+final class BodyPlan implements BodyStatement, BodyExpression {
+    private final String kind;
+    private final String text;
+    private final Statement tree;
+    private final @Nullable Part part;
+    private @Nullable Bound bound;
+    private @Nullable BodyType lastType;
+
+    /// Of an assignment to an element or a field.
+    record Part(Expression variable, DataStatement.Target target, Expression value) {}
+
+    /// @param kind as CONTEXT calls it
+    BodyPlan(String kind, String text, Statement tree, @Nullable Part part) {
+        this.kind = kind;
+        this.text = text;
+        this.tree = tree;
+        this.part = part;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    @Override
+    public Statement tree() {
+        return tree;
+    }
+
+    @Override
+    public BodyType type() {
+        return Check.present(lastType, "it has been evaluated");
+    }
+
+    String kind() {
+        return kind;
+    }
+
+    /// After an evaluation, during which a recursive call may have bound it to other types.
+    void gave(BodyType type) {
+        lastType = type;
+    }
+
+    /// What it is bound to, if that was valid at this [version][SessionBodies#namesVersion] and the variables still fit.
+    @Nullable Bound knownAt(long version, Variables variables) {
+        Bound known = bound;
+        return known != null && known.validAt == version && known.fits(variables) ? known : null;
+    }
+
+    /// Binds it unless it is bound for this schema and search path, and for variables of these types.
+    Bound bind(StatementPlanner planner, Schema schema, List<String> path, Variables variables) {
+        Bound known = bound;
+        if (known != null
+                && known.recorded.reads().holdIn(schema)
+                && known.searchPath.equals(path)
+                && known.fits(variables)) {
+            return known;
+        }
+        List<Variable> used = new ArrayList<>();
+        Supplier<ParameterTypes> parameters =
+                () -> {
+                    used.clear();
+                    return ParameterTypes.of(variables, used);
+                };
+        Recorded<Binder.Bound> recorded =
+                planner.bind(
+                        tree,
+                        schema,
+                        (binder, context) ->
+                                part == null
+                                        ? binder.bindWithPrivileges(
+                                                tree, context, parameters, OpenLiterals.none())
+                                        : binder.bindAssignment(
+                                                part.variable(),
+                                                part.target(),
+                                                part.value(),
+                                                context,
+                                                parameters.get()));
+        known = new Bound(tree, recorded, path, used);
+        bound = known;
+        return known;
+    }
+
+    /// One binding, with the plans that were made of it.
+    static final class Bound {
+        private final Statement tree;
+        private final Recorded<Binder.Bound> recorded;
+        private final List<String> searchPath;
+        private final Variable[] used;
+        private final @Nullable Object[] shapes;
+        private final PlanChoice choice = new PlanChoice();
+        private @Nullable CompiledPlan generic;
+        private @Nullable SimpleExpression simple;
+        private boolean isExamined;
+        private long validAt = -1;
+
+        private Bound(
+                Statement tree,
+                Recorded<Binder.Bound> recorded,
+                List<String> searchPath,
+                List<Variable> used) {
+            this.tree = tree;
+            this.recorded = recorded;
+            this.searchPath = searchPath;
+            this.used = used.toArray(Variable[]::new);
+            shapes = used.stream().map(Variable::shape).toArray();
+        }
+
+        private boolean fits(Variables variables) {
+            for (int i = 0; i < shapes.length; i++) {
+                if (shapes[i] != null) {
+                    Object now = variables.shapeOf(used[i].slot());
+                    if (!Objects.equals(now, shapes[i])) {
+                        return false;
+                    }
+                    // The next comparison is one of references.
+                    shapes[i] = now;
+                }
+            }
+            return true;
+        }
+
+        BoundStatement statement() {
+            return recorded.result().statement();
+        }
+
+        /// Checks the privileges of a simple expression, which then serves until names or the role change.
+        void validate(long version, Principal principal) {
+            recorded.result().privileges().check(principal);
+            validAt = version;
+        }
+
+        /// Null if it needs a plan.
+        @Nullable SimpleExpression simple() {
+            if (!isExamined) {
+                simple = SimpleExpression.of(statement(), used);
+                isExamined = true;
+            }
+            return simple;
+        }
+
+        boolean hasParametersOf(Bound other) {
+            return this == other || Arrays.equals(used, other.used);
+        }
+
+        @Nullable Object[] parameters(Variables variables) {
+            @Nullable Object[] values = new Object[used.length];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = used[i].valueIn(variables.values());
+            }
+            return values;
+        }
+
+        /// The plan for one run, if the session's role may run it.
+        ///
+        /// @param mode the value of `plan_cache_mode`
+        CompiledPlan planFor(StatementPlanner planner, String mode, @Nullable Object[] values) {
+            CompiledPlan plan = generic == null ? planner.compile(tree, recorded, null) : generic;
+            generic = plan;
+            return choice.choose(
+                    mode,
+                    planner.authorize(plan),
+                    values,
+                    () -> planner.compile(tree, recorded, values));
+        }
+    }
+}

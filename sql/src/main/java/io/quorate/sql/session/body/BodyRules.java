@@ -1,0 +1,94 @@
+package io.quorate.sql.session.body;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.SessionStatement;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.TableStatement;
+import io.quorate.sql.parse.ast.TransactionStatement;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.parse.lex.Lexer;
+import io.quorate.sql.plan.PhysicalPlan;
+import io.quorate.sql.session.transaction.TransactionState;
+import io.quorate.txn.api.Isolation;
+import java.util.Locale;
+import java.util.Set;
+
+/// Which statements a routine may run, and which errors it may handle.
+final class BodyRules {
+    /// Lost connections, cancels and shutdowns, I/O errors, a snapshot that is too old, bugs and corruption.
+    private static final Set<String> UNHANDLED_CLASSES = Set.of("08", "57", "58", "72", "XX");
+
+    private BodyRules() {}
+
+    /// Throws for a utility statement that only a client can run.
+    static void requireAllowed(BodyStatement statement) {
+        switch (statement.tree()) {
+            case TransactionStatement.SetTransaction _, TransactionStatement.SetConstraints _ -> {}
+            case TransactionStatement _, UtilityStatement.AsOf _, UtilityStatement.Copy _ ->
+                    throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            (statement.tree() instanceof UtilityStatement.AsOf
+                                            ? "AS OF SYSTEM TIME"
+                                            : commandOf(statement))
+                                    + " is not allowed in a function");
+            case UtilityStatement.Vacuum vacuum when vacuum.vacuum() ->
+                    throw notInFunction("VACUUM");
+            case UtilityStatement.AlterNode _ -> throw notInFunction("ALTER NODE");
+            case SessionStatement.Discard discard
+                    when discard.kind() == SessionStatement.DiscardKind.ALL ->
+                    throw notInFunction("DISCARD ALL");
+            default -> {}
+        }
+    }
+
+    private static QuorateException notInFunction(String command) {
+        return new QuorateException(
+                ErrorCode.ACTIVE_SQL_TRANSACTION, command + " cannot be executed from a function");
+    }
+
+    /// Whether the queries inside a utility statement can name variables.
+    static boolean takesVariables(Statement utility) {
+        return utility instanceof UtilityStatement.Explain
+                || utility instanceof UtilityStatement.DeclareCursor
+                || utility instanceof UtilityStatement.Call
+                || (utility instanceof TableStatement.CreateTableAs create
+                        && !create.materializedView());
+    }
+
+    static QuorateException notInReadingFunction(String command) {
+        return new QuorateException(
+                ErrorCode.FEATURE_NOT_SUPPORTED,
+                command + " is not allowed in a non-volatile function");
+    }
+
+    static String commandOf(BodyStatement statement, PhysicalPlan plan) {
+        return statement.tree() instanceof Query query && !query.locking().isEmpty()
+                ? "SELECT FOR " + query.locking().getFirst().strength().name().replace('_', ' ')
+                : plan.kind().name();
+    }
+
+    /// The first words of a utility statement.
+    static String commandOf(BodyStatement statement) {
+        Lexer words = new Lexer(statement.text());
+        String first = words.next().text().toUpperCase(Locale.ROOT);
+        return Set.of("CREATE", "ALTER", "DROP").contains(first)
+                ? first + " " + words.next().text().toUpperCase(Locale.ROOT)
+                : first;
+    }
+
+    /// False for what does not come from the routine's own work. Handling it would hide a restart or a failure of the
+    /// cluster as an error of the application.
+    static boolean mayHandle(QuorateException error, TransactionState transactions) {
+        return switch (error.code()) {
+            case NEWER_ROW -> false;
+            // At READ COMMITTED it means a lost lock or a schema change. A statement that stands
+            // alone runs again.
+            case SERIALIZATION_FAILURE ->
+                    transactions.isolation() != Isolation.READ_COMMITTED && !transactions.isAlone();
+            default -> !UNHANDLED_CLASSES.contains(error.code().sqlState().substring(0, 2));
+        };
+    }
+}

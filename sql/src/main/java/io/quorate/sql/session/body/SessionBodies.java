@@ -1,0 +1,163 @@
+package io.quorate.sql.session.body;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.function.Volatility;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.session.portal.Cursors;
+import io.quorate.sql.session.prepared.SessionMemory;
+import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.Bodies;
+import io.quorate.sql.session.runner.GatewayOnly;
+import io.quorate.sql.session.runner.StatementContext;
+import io.quorate.sql.session.runner.StatementRunner;
+import io.quorate.sql.session.service.Workspaces;
+import io.quorate.sql.session.state.SessionScope;
+import io.quorate.sql.session.transaction.TransactionState;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The routine calls of one session, and what they share.
+public final class SessionBodies implements Bodies {
+    /// This many fit the launcher's stack of 8 MiB. On a smaller one, an overflow ends in the same error.
+    static final int DEPTH_MAX = 1_000;
+
+    private final SessionScope session;
+    private final StatementRunner runner;
+    private final StatementPlanner planner;
+    private final SessionMemory memory;
+    private final Workspaces workspaces;
+    private final BodyCache cache;
+    private final BodyCursors cursors;
+
+    /// Null in a delegate.
+    private @Nullable ClientStatements client;
+
+    private @Nullable Body innermost;
+
+    // What `namesVersion` stands for.
+    private long namesVersion;
+    private boolean mayHaveChanged = true;
+    private @Nullable Schema schema;
+    private List<String> searchPath = List.of();
+    private @Nullable Principal principal;
+
+    public SessionBodies(
+            SessionScope session,
+            StatementRunner runner,
+            StatementPlanner planner,
+            SessionMemory memory,
+            Workspaces workspaces,
+            Cursors sessionCursors) {
+        this.session = session;
+        this.runner = runner;
+        this.planner = planner;
+        this.memory = memory;
+        this.workspaces = workspaces;
+        cache = new BodyCache(memory.plans());
+        cursors = new BodyCursors(sessionCursors, session.transactions());
+    }
+
+    /// Without it, statements in routines go back to their gateway.
+    public void serve(ClientStatements statements) {
+        client = statements;
+    }
+
+    @Override
+    public BodyRunner enterFunction(StatementContext caller, Volatility volatility) {
+        return enter(
+                caller, volatility == Volatility.VOLATILE ? Body.Kind.VOLATILE : Body.Kind.READING);
+    }
+
+    @Override
+    public BodyRunner enterProcedure(StatementContext caller, boolean mayEndTransaction) {
+        TransactionState transactions = session.transactions();
+        transactions.clock().beginStatement();
+        boolean isFree =
+                innermost == null ? !transactions.isInBlock() : innermost.mayEndTransaction();
+        return enter(
+                caller,
+                mayEndTransaction && isFree ? Body.Kind.PROCEDURE : Body.Kind.ATOMIC_PROCEDURE);
+    }
+
+    private Body enter(StatementContext caller, Body.Kind kind) {
+        if (innermost != null && innermost.depth() >= DEPTH_MAX) {
+            throw new QuorateException(
+                            ErrorCode.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+                    .withDetail("Calls of routines can be nested " + DEPTH_MAX + " deep.");
+        }
+        Cancellation.step();
+        Body body = new Body(this, innermost, caller, kind);
+        resume(body);
+        return body;
+    }
+
+    /// Makes a call the innermost; null for none.
+    void resume(@Nullable Body body) {
+        innermost = body;
+        session.transactions()
+                .setLevel(body == null ? TransactionState.Level.CLIENT : body.level());
+        mayHaveChanged = true;
+    }
+
+    /// Changes with the schema, the search path and the role, once [#noteChange] has been called.
+    long namesVersion() {
+        if (mayHaveChanged) {
+            mayHaveChanged = false;
+            Schema newSchema = session.schema();
+            List<String> newPath = session.searchPath();
+            Principal newPrincipal = session.principal();
+            if (newSchema != schema || newPrincipal != principal || !newPath.equals(searchPath)) {
+                schema = newSchema;
+                searchPath = newPath;
+                principal = newPrincipal;
+                namesVersion++;
+            }
+        }
+        return namesVersion;
+    }
+
+    /// Something has run that can change the session.
+    void noteChange() {
+        mayHaveChanged = true;
+    }
+
+    /// Throws in a delegate: its gateway has locked and pinned only the tables of the statement that it sent.
+    ClientStatements client() {
+        if (client == null) {
+            throw GatewayOnly.error();
+        }
+        return client;
+    }
+
+    SessionScope session() {
+        return session;
+    }
+
+    StatementRunner runner() {
+        return runner;
+    }
+
+    StatementPlanner planner() {
+        return planner;
+    }
+
+    SessionMemory memory() {
+        return memory;
+    }
+
+    Workspaces workspaces() {
+        return workspaces;
+    }
+
+    BodyCache cache() {
+        return cache;
+    }
+
+    BodyCursors cursors() {
+        return cursors;
+    }
+}

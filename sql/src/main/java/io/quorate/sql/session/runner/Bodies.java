@@ -1,0 +1,16 @@
+package io.quorate.sql.session.runner;
+
+import io.quorate.sql.function.Volatility;
+import io.quorate.sql.nested.BodyRunner;
+
+/// Runs the bodies of a session's routines.
+public interface Bodies {
+    /// See [io.quorate.sql.nested.RoutineHost#enter].
+    BodyRunner enterFunction(StatementContext caller, Volatility volatility);
+
+    /// For CALL and DO.
+    ///
+    /// @param caller of the utility statement
+    /// @param mayEndTransaction false to refuse COMMIT and ROLLBACK even outside a transaction block
+    BodyRunner enterProcedure(StatementContext caller, boolean mayEndTransaction);
+}
