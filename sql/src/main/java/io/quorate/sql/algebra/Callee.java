@@ -6,6 +6,7 @@ import io.quorate.sql.function.ResolvedOperator;
 import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.Volatility;
+import io.quorate.sql.function.resolve.Calls;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +54,20 @@ public record Callee(
                 false,
                 SettingDependence.volatility(operator.function(), resolved.argumentTypes()),
                 resolved.implementation());
+    }
+
+    /// The operator that is true where this one is false, and the reverse; null if there is none.
+    public @Nullable Callee negated() {
+        SqlOperator opposite = operator == null ? null : operator.negated();
+        return opposite == null
+                ? null
+                : of(
+                        new ResolvedOperator(
+                                opposite,
+                                argumentTypes,
+                                resultType,
+                                Calls.implementation(
+                                        opposite.function(), argumentTypes, resultType, false)));
     }
 
     /// Whether it is the operator with this symbol.

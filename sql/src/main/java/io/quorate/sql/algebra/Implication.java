@@ -90,7 +90,8 @@ public final class Implication {
         if (wanted instanceof Expr.IsNull isNull && isNull.negated()) {
             return isNull.operand().type().kind() != TypeKind.RECORD
                     && call.callee().strict()
-                    && call.children().contains(isNull.operand());
+                    && call.children().stream()
+                            .anyMatch(each -> isNullWith(each, isNull.operand()));
         }
         return isComparison(call)
                 && wanted instanceof Expr.Call other
@@ -100,6 +101,12 @@ public final class Implication {
                 && other.children().get(1) instanceof Expr.Constant bound
                 && value.type().sameTypeAs(bound.type())
                 && bounds(call, value, other, bound);
+    }
+
+    /// Whether the operand is the value or a cast of it, which keeps a NULL.
+    private static boolean isNullWith(Expr operand, Expr value) {
+        return operand.equals(value)
+                || (operand instanceof Expr.Cast cast && isNullWith(cast.operand(), value));
     }
 
     private static boolean isComparison(Expr.Call call) {

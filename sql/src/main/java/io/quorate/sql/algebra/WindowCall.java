@@ -1,5 +1,7 @@
 package io.quorate.sql.algebra;
 
+import io.quorate.sql.function.ResolvedWindow;
+import io.quorate.sql.function.WindowFunction;
 import io.quorate.sql.function.Windowed;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -20,6 +22,32 @@ public record WindowCall(
 
     public String name() {
         return resolved.function().name();
+    }
+
+    /// Whether its value for a row is known from the rows up to its last peer, or up to a fixed number of rows behind it.
+    public boolean looksNearby() {
+        if (children().stream().anyMatch(Exprs::hasSideEffects)) {
+            return false;
+        }
+        return switch (kind()) {
+            case ROW_NUMBER, RANK, DENSE_RANK -> true;
+            case LAG, LEAD -> arguments.size() < 2 || EqualityList.isFixed(arguments.get(1));
+            case PERCENT_RANK, CUME_DIST, NTILE -> false;
+            case FIRST_VALUE, LAST_VALUE, NTH_VALUE -> frame.endsNearby();
+            case null -> frame.endsNearby();
+        };
+    }
+
+    /// Whether it is a row number or rank, which never falls within a partition.
+    public boolean isRanking() {
+        return kind() == WindowFunction.Kind.ROW_NUMBER
+                || kind() == WindowFunction.Kind.RANK
+                || kind() == WindowFunction.Kind.DENSE_RANK;
+    }
+
+    /// Null for an aggregate.
+    public WindowFunction.@Nullable Kind kind() {
+        return resolved instanceof ResolvedWindow window ? window.function().kind() : null;
     }
 
     /// Arguments, filter and the frame's offsets.

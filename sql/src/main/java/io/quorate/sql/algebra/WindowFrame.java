@@ -50,6 +50,16 @@ public record WindowFrame(Unit unit, Bound start, Bound end, Exclusion exclusion
         }
     }
 
+    /// Whether it ends with the row's peers at the latest, or a number of rows behind the row.
+    boolean endsNearby() {
+        return switch (end.kind()) {
+            case CURRENT_ROW -> true;
+            case PRECEDING -> unit != Unit.RANGE;
+            case FOLLOWING -> unit == Unit.ROWS;
+            case UNBOUNDED_PRECEDING, UNBOUNDED_FOLLOWING -> false;
+        };
+    }
+
     /// The offsets.
     List<Expr> children() {
         List<Expr> children = new ArrayList<>();

@@ -37,6 +37,8 @@ import io.quorate.sql.exec.scan.IndexScanOperator;
 import io.quorate.sql.exec.scan.StagedOperator;
 import io.quorate.sql.exec.scan.TableScanOperator;
 import io.quorate.sql.exec.scan.ViewScanOperator;
+import io.quorate.sql.exec.sort.IncrementalSortOperator;
+import io.quorate.sql.exec.sort.MergeAppendOperator;
 import io.quorate.sql.exec.sort.SortOperator;
 import io.quorate.sql.exec.sort.TopRowsOperator;
 import io.quorate.sql.exec.window.WindowOperator;
@@ -107,6 +109,9 @@ final class Operators implements OperatorFactory {
             case PlanNode.Window window ->
                     new WindowOperator(create(window.input(), frame), window, frame);
             case PlanNode.Sort sort -> new SortOperator(create(sort.input(), frame), sort, frame);
+            case PlanNode.IncrementalSort sort ->
+                    new IncrementalSortOperator(create(sort.input(), frame), sort, frame);
+            case PlanNode.MergeAppend append -> new MergeAppendOperator(append, frame);
             case PlanNode.Limit limit ->
                     new RowOperators.LimitOperator(create(limit.input(), frame), limit, frame);
             case PlanNode.TopRows top ->

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param left null for a prefix operator
 /// @param commutatorOid the operator that takes the sides the other way round, 0 for none
-/// @param negatorOid the operator that says the opposite, 0 for none
+/// @param negator the operator that says the opposite; null for none
 public record SqlOperator(
         int oid,
         String symbol,
@@ -16,4 +16,27 @@ public record SqlOperator(
         SqlType resultType,
         SqlFunction function,
         int commutatorOid,
-        int negatorOid) {}
+        @Nullable Negator negator) {
+    /// The fields in which an operator's negator differs from it.
+    public record Negator(int oid, String symbol, SqlFunction function, int commutatorOid) {}
+
+    /// 0 for none.
+    public int negatorOid() {
+        return negator == null ? 0 : negator.oid();
+    }
+
+    /// The operator that says the opposite; null if there is none.
+    public @Nullable SqlOperator negated() {
+        return negator == null
+                ? null
+                : new SqlOperator(
+                        negator.oid(),
+                        negator.symbol(),
+                        left,
+                        right,
+                        resultType,
+                        negator.function(),
+                        negator.commutatorOid(),
+                        new Negator(oid, symbol, function, commutatorOid));
+    }
+}

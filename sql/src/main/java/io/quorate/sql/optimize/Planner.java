@@ -1,6 +1,7 @@
 package io.quorate.sql.optimize;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
 import io.quorate.sql.algebra.BoundConversion;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.BoundStatement.Assignment;
@@ -61,6 +62,17 @@ public final class Planner {
     /// The same planner with another setting of `distributed_queries`.
     public Planner with(StageChoice choice) {
         return choice == stages ? this : new Planner(statistics, rules, choice, rewriter);
+    }
+
+    /// The same planner without some physical operators, as `enable_*` settings ask.
+    public Planner without(Set<PlannerRule> operators) {
+        return operators.isEmpty()
+                ? this
+                : new Planner(
+                        statistics,
+                        Sets.immutableEnumSet(Sets.difference(rules, operators)),
+                        stages,
+                        rewriter);
     }
 
     public PhysicalPlan plan(BoundStatement statement) {

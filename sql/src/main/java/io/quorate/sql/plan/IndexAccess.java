@@ -29,7 +29,8 @@ public record IndexAccess(
     }
 
     /// @param columns the constraints on each leading column; every column but the last has a discrete one
-    public record Span(IndexDescriptor index, List<List<Constraint>> columns) {}
+    /// @param byRowKey whether the only column is `ctid`, whose values are whole keys of the primary index
+    public record Span(IndexDescriptor index, List<List<Constraint>> columns, boolean byRowKey) {}
 
     /// @param type of the operands, or of the array's elements
     public record Constraint(KeyComparison comparison, List<Scalar> operands, SqlType type) {}
@@ -47,6 +48,9 @@ public record IndexAccess(
     }
 
     public String indexNames() {
+        if (spans.getFirst().byRowKey()) {
+            return "ctid";
+        }
         return indexes().stream().map(IndexDescriptor::name).collect(Collectors.joining(", "));
     }
 

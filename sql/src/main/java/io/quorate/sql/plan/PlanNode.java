@@ -220,6 +220,8 @@ public sealed interface PlanNode {
 
     /// @param order the directions of `orderKeys`
     /// @param inputWidth of the input's rows, which the calls' values follow
+    /// @param presorted whether the input comes by partition and order already
+    /// @param runCondition null to read all rows
     record Window(
             PlanNode input,
             List<Scalar> partition,
@@ -227,8 +229,16 @@ public sealed interface PlanNode {
             List<AggregateCall.Order> order,
             List<FramedCall> calls,
             int inputWidth,
+            boolean presorted,
+            @Nullable RunCondition runCondition,
             double rows)
             implements Single {}
+
+    /// Ends a window of one partition once a row number or rank exceeds a bound.
+    ///
+    /// @param call its position among the window's calls
+    /// @param bound an integer without a row
+    record RunCondition(int call, Scalar bound) {}
 
     /// A window call with its compiled operands.
     ///
@@ -245,6 +255,22 @@ public sealed interface PlanNode {
     record Materialize(PlanNode input, double rows) implements Single {}
 
     record Sort(PlanNode input, List<SortKey> keys, double rows) implements Single {}
+
+    /// Sorts an input that is ordered by the first `presorted` keys, one group of equal ones after the other.
+    ///
+    /// @param limit and `offset` are those of a [Limit] above, which reads no further; a null limit is none
+    record IncrementalSort(
+            PlanNode input,
+            List<SortKey> keys,
+            int presorted,
+            @Nullable Scalar limit,
+            @Nullable Scalar offset,
+            double rows)
+            implements Single {}
+
+    /// UNION ALL of inputs that are ordered by the keys, in that order.
+    record MergeAppend(List<PlanNode> inputs, List<SortKey> keys, double rows)
+            implements PlanNode {}
 
     /// @param limit and `offset` are without a row; a null limit is none
     record Limit(PlanNode input, @Nullable Scalar limit, @Nullable Scalar offset, double rows)

@@ -2,6 +2,8 @@ package io.quorate.sql.plan;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Whether the best plan depends on the values of parameters. As far as the statistics of tables tell, it does
 /// where a column is compared with one by `<` and its kin, and where some values of the column are much more
 /// frequent than others; tables without statistics are planned alike for all values. It also does where
-/// a value may be that of a partial index, and where a limit decides how many rows are joined.
+/// a value may be that of a partial index, where a limit decides how many rows are joined, and where a value
+/// chooses the branch of a CASE.
 final class ValueDependence {
     /// How many times as frequent as the average a value may be, or as rare.
     private static final double SKEW_MAX = 4;
@@ -48,7 +51,46 @@ final class ValueDependence {
                     case PlanNode.Limit limit -> isLimited(limit) && isJoin(limit.input(), false);
                     default -> false;
                 };
-        return here || PhysicalPlan.partsOf(node).stream().anyMatch(ValueDependence::in);
+        return here
+                || foldsByValue(node)
+                || PhysicalPlan.partsOf(node).stream().anyMatch(ValueDependence::in);
+    }
+
+    /// Whether a value would simplify a sort key or a condition, so that an index might serve it.
+    private static boolean foldsByValue(PlanNode node) {
+        return switch (node) {
+            case PlanNode.Sort sort -> foldsByValue(sort.keys(), sort.input());
+            case PlanNode.TopRows top -> foldsByValue(top.keys(), top.input());
+            case PlanNode.IncrementalSort sort -> foldsByValue(sort.keys(), sort.input());
+            case PlanNode.Filter filter -> foldsByValue(filter.condition());
+            case PlanNode.TableScan scan -> foldsByValue(scan.filter());
+            case PlanNode.IndexScan scan -> foldsByValue(scan.filter());
+            default -> false;
+        };
+    }
+
+    private static boolean foldsByValue(List<SortKey> keys, PlanNode input) {
+        return input instanceof PlanNode.Project project
+                && keys.stream()
+                        .anyMatch(key -> foldsByValue(project.expressions().get(key.slot())));
+    }
+
+    private static boolean foldsByValue(@Nullable Scalar scalar) {
+        return scalar != null
+                && Exprs.any(
+                        scalar.expr(),
+                        each ->
+                                switch (each) {
+                                    case Expr.Case _, Expr.CaseOf _ ->
+                                            hasParameter(each.children().getFirst())
+                                                    && Exprs.isRowless(each.children().getFirst());
+                                    case Expr.Subquery subquery ->
+                                            subquery.kind() == Expr.SubqueryKind.EXISTS
+                                                    && subquery.query() instanceof Rel.Limit limit
+                                                    && limit.limit() != null
+                                                    && hasParameter(limit.limit());
+                                    default -> false;
+                                });
     }
 
     /// @param lookups whether a lookup join counts by itself
@@ -60,6 +102,7 @@ final class ValueDependence {
                     PlanNode.Filter _,
                     PlanNode.Staged _,
                     PlanNode.LockRows _,
+                    PlanNode.IncrementalSort _,
                     PlanNode.Sort _ ->
                     isJoin(node.inputs().getFirst(), lookups);
             default -> false;

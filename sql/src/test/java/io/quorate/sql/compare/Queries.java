@@ -35,8 +35,11 @@ public final class Queries {
         return new Queries(new Chance(seed, number)).whole();
     }
 
-    /// As [#query], but every third is one of [JoinQueries].
+    /// As [#query], but every third is one of [JoinQueries], and every sixth one of [OrderQueries].
     public static Query mixed(long seed, long number) {
+        if (number % 6 == 1) {
+            return OrderQueries.query(seed, number);
+        }
         return number % 3 == 2 ? JoinQueries.query(seed, number) : query(seed, number);
     }
 

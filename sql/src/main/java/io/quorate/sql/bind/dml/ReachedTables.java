@@ -107,7 +107,8 @@ final class ReachedTables {
         }
         Rel rows =
                 new Rel.Filter(
-                        new Rel.Scan(reference.table(), reference.table().name(), true),
+                        tableExpressions.withHidden(
+                                new Rel.Scan(reference.table(), reference.table().name(), true)),
                         Exprs.and(conditions));
         return new BoundTable.Dependent(key, reference.table(), rows, defaults, domainChecks);
     }

@@ -91,7 +91,7 @@ public final class TableExpressions {
     }
 
     /// A scan that knows the table's hidden columns.
-    Rel.Scan withHidden(Rel.Scan scan) {
+    public Rel.Scan withHidden(Rel.Scan scan) {
         if (!(scan.relation() instanceof TableDescriptor table)
                 || table.visibleColumns().size() == table.columns().size()) {
             return scan;

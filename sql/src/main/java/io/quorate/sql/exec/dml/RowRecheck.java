@@ -55,7 +55,11 @@ public final class RowRecheck {
                                     && supports(join.access());
                     case PlanNode.HashJoin join -> join.kind() == JoinKind.INNER;
                     case PlanNode.NestedLoop join -> join.kind() == JoinKind.INNER;
-                    case PlanNode.Project _, PlanNode.Filter _, PlanNode.Sort _ -> true;
+                    case PlanNode.Project _,
+                            PlanNode.Filter _,
+                            PlanNode.Sort _,
+                            PlanNode.IncrementalSort _ ->
+                            true;
                     default -> false;
                 };
         return here && node.inputs().stream().allMatch(RowRecheck::supports);
@@ -106,7 +110,7 @@ public final class RowRecheck {
                                     Evaluator.all(
                                             frame.evaluators(project.expressions()), frame, row));
             case PlanNode.Filter filter -> rows(filter.input()).filter(passes(filter.condition()));
-            case PlanNode.Sort sort -> rows(sort.input());
+            case PlanNode.Sort _, PlanNode.IncrementalSort _ -> rows(node.inputs().getFirst());
             default -> throw Check.unreachable("only supported plans are rechecked");
         };
     }

@@ -1,20 +1,16 @@
 package io.quorate.sql.exec.expression;
 
-import io.quorate.sql.algebra.Callee;
+import io.quorate.common.env.Cancellation;
 import io.quorate.sql.algebra.Expr;
-import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Evaluator;
-import io.quorate.sql.exec.runtime.GroupKey;
+import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import io.quorate.sql.type.TypedDatum;
-import io.quorate.sql.type.value.Datums;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Three-valued logic: true, false, and NULL for unknown.
@@ -102,15 +98,11 @@ final class Conditions {
     }
 
     static Evaluator inList(Expr.InList expr, Evaluator[] children) {
-        Callee equality = expr.equality();
-        SqlType type =
-                Datums.commonHashType(
-                        equality.argumentTypes().get(0), equality.argumentTypes().get(1));
-        boolean constant = expr.values().stream().allMatch(value -> value instanceof Constant);
-        if (constant && type != null && expr.values().size() >= Expr.InList.HASHED_SIZE) {
-            return hashedList(expr, children[0], type);
+        Evaluator hashed = HashedLists.inList(expr, children);
+        if (hashed != null) {
+            return hashed;
         }
-        Implementation implementation = equality.implementation();
+        Implementation implementation = expr.equality().implementation();
         boolean negated = expr.negated();
         // A list that reads no column is evaluated whole, like an array, even after a match.
         boolean evaluatesAll =
@@ -137,54 +129,35 @@ final class Conditions {
         };
     }
 
-    private static Evaluator hashedList(Expr.InList expr, Evaluator operand, SqlType type) {
-        SqlType[] types = {type};
-        Set<GroupKey> values = new HashSet<>();
-        boolean hasNull = false;
-        for (Expr value : expr.values()) {
-            Object datum = ((Constant) value).value();
-            if (datum == null) {
-                hasNull = true;
-            } else {
-                values.add(new GroupKey(types, new Object[] {datum}));
-            }
+    static Evaluator quantifiedArray(Expr.QuantifiedArray expr, Evaluator left, Evaluator array) {
+        Evaluator hashed = HashedLists.quantifiedArray(expr, left, array);
+        if (hashed != null) {
+            return hashed;
         }
-        boolean negated = expr.negated();
-        boolean listHasNull = hasNull;
         return (frame, row) -> {
-            Object value = operand.evaluate(frame, row);
-            if (value == null) {
-                return null;
-            }
-            if (values.contains(new GroupKey(types, new Object[] {value}))) {
-                return !negated;
-            }
-            return listHasNull ? null : negated;
+            Object operand = left.evaluate(frame, row);
+            return array.evaluate(frame, row) instanceof SqlArray elements
+                    ? compareEach(expr, operand, elements, frame)
+                    : null;
         };
     }
 
-    static Evaluator quantifiedArray(Expr.QuantifiedArray expr, Evaluator left, Evaluator arrayOf) {
+    static @Nullable Object compareEach(
+            Expr.QuantifiedArray expr, @Nullable Object operand, SqlArray elements, Frame frame) {
         Implementation implementation = expr.operator().implementation();
         boolean all = expr.all();
-        return (frame, row) -> {
-            Object operand = left.evaluate(frame, row);
-            Object array = arrayOf.evaluate(frame, row);
-            if (array == null) {
-                return null;
+        boolean unknown = false;
+        for (int i = 0; i < elements.size(); i++) {
+            Cancellation.step();
+            Object outcome =
+                    implementation.call(frame.call(), new Object[] {operand, elements.get(i)});
+            if (outcome == null) {
+                unknown = true;
+            } else if ((Boolean) outcome != all) {
+                return !all;
             }
-            SqlArray elements = (SqlArray) array;
-            boolean unknown = false;
-            for (int i = 0; i < elements.size(); i++) {
-                Object outcome =
-                        implementation.call(frame.call(), new Object[] {operand, elements.get(i)});
-                if (outcome == null) {
-                    unknown = true;
-                } else if ((Boolean) outcome != all) {
-                    return !all;
-                }
-            }
-            return unknown ? null : all;
-        };
+        }
+        return unknown ? null : all;
     }
 
     static Evaluator rowCompare(Expr.RowCompare expr, Evaluator[] children) {

@@ -5,11 +5,13 @@ import io.quorate.common.memory.StatementMemory;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Callee;
 import io.quorate.sql.algebra.Certainty;
+import io.quorate.sql.algebra.EqualityList;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Constant;
 import io.quorate.sql.algebra.Expr.Subquery;
 import io.quorate.sql.exec.runtime.Evaluator;
 import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.GroupKey;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
@@ -83,7 +85,7 @@ public final class ExpressionCompiler {
                     (frame, row) -> false;
             case Expr.Or or when or.children().contains(Expr.Constant.TRUE) -> (frame, row) -> true;
             case Expr.And and -> Conditions.and(compileAll(and.children()));
-            case Expr.Or or -> Conditions.or(compileAll(or.children()));
+            case Expr.Or or -> or(or);
             case Expr.Not not -> Conditions.not(compile(not.operand()));
             case Expr.IsNull isNull ->
                     Conditions.isNull(
@@ -139,6 +141,21 @@ public final class ExpressionCompiler {
             Evaluator.all(constants, frame, row);
             return null;
         };
+    }
+
+    private Evaluator or(Expr.Or or) {
+        EqualityList list = EqualityList.of(or);
+        if (list == null) {
+            return Conditions.or(compileAll(or.children()));
+        }
+        List<Evaluator> branches = new ArrayList<>();
+        branches.add(
+                HashedLists.lookup(
+                        GroupKey.types(list.types()),
+                        compileAll(list.operands()),
+                        compileAll(list.values())));
+        list.others().forEach(other -> branches.add(compile(other)));
+        return Conditions.or(branches.toArray(Evaluator[]::new));
     }
 
     private Evaluator cast(Expr.Cast cast) {

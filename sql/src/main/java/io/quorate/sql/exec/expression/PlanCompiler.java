@@ -99,6 +99,8 @@ public final class PlanCompiler {
             case PlanNode.Window window -> window(window);
             case PlanNode.Limit limit -> scalar(limit.limit()).scalar(limit.offset());
             case PlanNode.TopRows top -> scalar(top.limit()).scalar(top.offset());
+            case PlanNode.IncrementalSort sort -> scalar(sort.limit()).scalar(sort.offset());
+            case PlanNode.MergeAppend _ -> {}
             case PlanNode.Insert insert -> insert(insert);
             case PlanNode.Update update ->
                     table(update.table()).scalars(update.values()).scalars(update.returning());
@@ -144,6 +146,9 @@ public final class PlanCompiler {
 
     private void window(PlanNode.Window window) {
         scalars(window.partition()).scalars(window.orderKeys());
+        if (window.runCondition() != null) {
+            scalar(window.runCondition().bound());
+        }
         for (PlanNode.FramedCall call : window.calls()) {
             scalars(call.arguments()).scalar(call.filter());
             scalar(call.startOffset()).scalar(call.endOffset());

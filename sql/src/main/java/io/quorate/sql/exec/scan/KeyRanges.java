@@ -15,6 +15,7 @@ import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.row.KeyBracket;
 import io.quorate.sql.row.KeyComparison;
 import io.quorate.sql.row.KeyParts;
+import io.quorate.sql.row.Keys;
 import io.quorate.sql.row.TableRows;
 import io.quorate.sql.type.SqlArray;
 import java.util.ArrayList;
@@ -55,7 +56,9 @@ public final class KeyRanges {
             TableRows rows, IndexAccess access, Frame frame, @Nullable Object[] row) {
         List<ByteSlice> keys = new ArrayList<>(1);
         for (Span span : access.spans()) {
-            keys.addAll(new KeyRanges(rows, span, frame, row).prefixes(span.columns().size()));
+            KeyRanges ranges = new KeyRanges(rows, span, frame, row);
+            keys.addAll(
+                    span.byRowKey() ? ranges.rowKeys() : ranges.prefixes(span.columns().size()));
         }
         return keys.size() <= 1 ? keys : List.copyOf(new TreeSet<>(keys));
     }
@@ -109,6 +112,26 @@ public final class KeyRanges {
                                 end == null ? prefix.prefixEnd() : prefix.concat(end)));
             }
         }
+    }
+
+    /// The values of `ctid` that can name a row of this table. They come from the user, and may be any key.
+    private List<ByteSlice> rowKeys() {
+        KeyRange table = Keys.ofIndex(rows.table(), span.index());
+        List<ByteSlice> keys = new ArrayList<>();
+        for (Scalar operand : span.columns().getFirst().getFirst().operands()) {
+            Object value = frame.evaluate(operand, row);
+            for (Object each :
+                    value instanceof SqlArray array
+                            ? array.toArray()
+                            : new @Nullable Object[] {value}) {
+                Cancellation.step();
+                StatementMemory.need(KEY_BYTES * keys.size());
+                if (each instanceof ByteSlice key && table.contains(key)) {
+                    keys.add(key);
+                }
+            }
+        }
+        return keys;
     }
 
     /// Every combination of the values of the first columns.

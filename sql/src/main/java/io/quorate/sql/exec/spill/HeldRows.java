@@ -160,11 +160,11 @@ public final class HeldRows implements Iterable<@Nullable Object[]>, AutoCloseab
         account.close();
     }
 
-    static final class ListSource implements RowSource {
+    public static final class ListSource implements RowSource {
         private final List<@Nullable Object[]> rows;
         private int position;
 
-        ListSource(List<@Nullable Object[]> rows) {
+        public ListSource(List<@Nullable Object[]> rows) {
             this.rows = rows;
         }
 

@@ -19,6 +19,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,24 +126,35 @@ final class Tables {
         rows.addAll(rows("enum-operators.tsv"));
         rows.addAll(rows("range-operators.tsv"));
         rows.addAll(rows("network-operators.tsv"));
+        Map<String, String[]> byOid = new HashMap<>();
+        rows.forEach(row -> byOid.put(row[0], row));
         for (String[] row : rows) {
-            Routine routine = functions.get(Integer.parseInt(row[5]));
-            if (!(routine instanceof SqlFunction function)) {
-                throw Check.unreachable("operator " + row[0] + " has its function");
-            }
-            SqlType left = row[2].equals("-") ? null : type(row[2]);
+            String[] opposite = byOid.get(row[7]);
             operators.add(
                     new SqlOperator(
                             Integer.parseInt(row[0]),
                             row[1],
-                            left,
+                            row[2].equals("-") ? null : type(row[2]),
                             type(row[3]),
                             type(row[4]),
-                            function,
+                            functionOf(row, functions),
                             Integer.parseInt(row[6]),
-                            Integer.parseInt(row[7])));
+                            opposite == null
+                                    ? null
+                                    : new SqlOperator.Negator(
+                                            Integer.parseInt(opposite[0]),
+                                            opposite[1],
+                                            functionOf(opposite, functions),
+                                            Integer.parseInt(opposite[6]))));
         }
         return operators;
+    }
+
+    private static SqlFunction functionOf(String[] operator, Map<Integer, Routine> functions) {
+        if (!(functions.get(Integer.parseInt(operator[5])) instanceof SqlFunction function)) {
+            throw Check.unreachable("operator " + operator[0] + " has its function");
+        }
+        return function;
     }
 
     private static List<SqlType> types(String names) {

@@ -97,6 +97,16 @@ public final class CostModel {
         return Cost.ofCpu(rows * Math.max(SORT_CPU_MIN, comparisons * COMPARISON_CPU));
     }
 
+    /// Sorts rows in groups of this size.
+    public static Cost incrementalSort(double rows, double groupRows) {
+        return sort(groupRows).multiplyBy(rows / groupRows);
+    }
+
+    /// Costs more than a single sort saves by sorting the inputs apart.
+    public static Cost mergeAppend(double rows, int inputs) {
+        return Cost.ofCpu(rows * (TOP_N_CPU + Math.log(inputs) / Math.log(2) * COMPARISON_CPU));
+    }
+
     public static Cost topN(double rows, double kept) {
         return Cost.ofCpu(Math.min(sort(rows).cpu(), rows * TOP_N_CPU + sort(kept).cpu()));
     }

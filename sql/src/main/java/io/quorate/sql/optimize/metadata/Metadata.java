@@ -5,6 +5,7 @@ import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.Nodes;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptCost;
@@ -44,6 +45,11 @@ public final class Metadata extends RelMetadataQuery {
     /// The estimated rows of a logical node; at least 1.
     public static double rows(RelNode node) {
         return of(node).getRowCount(node);
+    }
+
+    /// The estimated number of different values of keys over the node's input.
+    public static double groups(RelNode node, List<Expr> keys) {
+        return of(node).rowCounts.groups(node, keys);
     }
 
     public StatementScope scope() {

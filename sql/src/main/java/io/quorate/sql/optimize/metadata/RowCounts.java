@@ -114,7 +114,7 @@ final class RowCounts {
         };
     }
 
-    private double groups(RelNode node, List<Expr> keys) {
+    double groups(RelNode node, List<Expr> keys) {
         return GroupCount.of(
                 keys, Selectivities.ofInputs(node), this::fractionScanned, input(node, 0));
     }

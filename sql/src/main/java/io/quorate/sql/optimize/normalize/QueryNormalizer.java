@@ -10,6 +10,17 @@ public final class QueryNormalizer {
 
     public static Rel apply(Rel query, Set<PlannerRule> rules) {
         Rel folded = ConstantFolding.apply(VolatileOutputs.postponed(query));
+        Rel normalized =
+                rules.contains(PlannerRule.NORMALIZE_CONDITIONS)
+                        ? ConditionForms.apply(folded)
+                        : folded;
+        if (normalized != folded) {
+            // New conjuncts take their place in the order of evaluation.
+            folded = ConstantFolding.apply(normalized);
+        }
+        if (rules.contains(PlannerRule.POSTPONE_SUBQUERIES)) {
+            folded = LateSubqueries.postponed(folded);
+        }
         return rules.contains(PlannerRule.FACTOR_CONDITIONS)
                 ? Disjunctions.factored(folded)
                 : folded;

@@ -89,21 +89,13 @@ final class VolatileOutputs {
                                 output,
                                 each ->
                                         each instanceof Expr.ColumnRef
-                                                ? carried(each, below)
+                                                ? LateSubqueries.carried(each, below)
                                                 : each));
             }
         }
         Rel sorted = new Rel.Sort(new Rel.Project(postponed(project.input()), below), keys);
         return new Rel.Project(
                 distinctOn.isEmpty() ? sorted : new Rel.Distinct(sorted, distinctOn), above);
-    }
-
-    /// Passes an input column through the sort.
-    private static Expr carried(Expr column, List<Expr> below) {
-        if (!below.contains(column)) {
-            below.add(column);
-        }
-        return new Expr.ColumnRef(below.indexOf(column), column.type());
     }
 
     /// Puts a limit back on its sort, which then keeps only the top rows. Not with OFFSET: the outputs of

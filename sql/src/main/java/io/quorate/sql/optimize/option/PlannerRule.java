@@ -34,6 +34,8 @@ public enum PlannerRule {
     UNNEST_SUBQUERIES,
     /// A correlated subquery that runs often is computed for all rows at once.
     GROUP_SUBQUERIES,
+    /// NOT moves into comparisons, `= true` goes, and EXISTS loses its LIMIT, DISTINCT and ORDER BY.
+    NORMALIZE_CONDITIONS,
     /// What all sides of an OR ask is asked once, and what they ask of one table is asked of it alone.
     FACTOR_CONDITIONS,
     /// Inner joins are carried out in another order than written.
@@ -48,6 +50,14 @@ public enum PlannerRule {
     INDEX_ORDER,
     /// The distinct keys of a small IN or EXISTS subquery are looked up in the outer table.
     COMMUTE_SEMI_JOINS,
+    /// Under a LIMIT, rows that come ordered by the first keys of ORDER BY are sorted group by group.
+    INCREMENTAL_SORT,
+    /// UNION ALL merges ordered branches.
+    MERGE_APPEND,
+    /// A window uses and keeps an order, and stops at a bound on its row number or rank.
+    WINDOW_ORDER,
+    /// Subqueries in the select list run after ORDER BY and LIMIT.
+    POSTPONE_SUBQUERIES,
     /// A sort below a LIMIT keeps only the rows that will be asked for.
     TOP_ROWS,
     /// Filters, groups and limits are computed by the regions that hold the rows.

@@ -1,10 +1,8 @@
 package io.quorate.sql.optimize.physical;
 
 import io.quorate.common.check.Check;
-import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rels;
-import io.quorate.sql.algebra.WindowCall;
 import io.quorate.sql.optimize.cost.Cost;
 import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.metadata.Metadata;
@@ -50,7 +48,6 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
         double rows = inputs().stream().mapToDouble(Metadata::rows).sum();
         double read = isPipelined() ? rows * required.fraction() : rows;
         return switch (operator) {
-            case Rel.Window _ -> CostModel.sort(read);
             case Rel.SetOperation _ -> CostModel.hashing(read);
             default -> CostModel.pipelined(Metadata.rows(node) * required.fraction());
         };
@@ -78,7 +75,7 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
             case Rel.ProjectSet project ->
                     new PlanNode.ProjectSet(
                             inputs.getFirst(), builder.compileAll(project.expressions()), rows);
-            case Rel.Window window -> window(window, inputs.getFirst(), builder);
+
             case Rel.SetOperation operation ->
                     new PlanNode.SetOperation(
                             operation.kind(),
@@ -108,31 +105,11 @@ record DirectOperator(RelNode node, Rel operator) implements PhysicalOperator {
                     Rel.Lateral _,
                     Rel.Aggregate _,
                     Rel.Distinct _,
+                    Rel.Window _,
                     Rel.Sort _,
                     Rel.Limit _ ->
                     throw Check.unreachable("the operator has implementations of its own");
         };
-    }
-
-    private static PlanNode window(Rel.Window window, PlanNode input, PlanBuilder builder) {
-        List<PlanNode.FramedCall> calls = new ArrayList<>();
-        for (WindowCall call : window.calls()) {
-            calls.add(
-                    new PlanNode.FramedCall(
-                            call,
-                            builder.compileAll(call.arguments()),
-                            builder.compileOptional(call.filter()),
-                            builder.compileOptional(call.frame().start().offset()),
-                            builder.compileOptional(call.frame().end().offset())));
-        }
-        return new PlanNode.Window(
-                input,
-                builder.compileAll(window.partition()),
-                builder.compileAll(window.order().stream().map(Order::key).toList()),
-                window.order(),
-                calls,
-                window.input().types().size(),
-                input.rows());
     }
 
     private static PlanNode with(Rel.With with, List<PlanNode> inputs) {

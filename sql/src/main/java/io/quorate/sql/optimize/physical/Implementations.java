@@ -50,15 +50,26 @@ public final class Implementations {
             return sorts(sort, Nodes.spec(sort));
         }
         return switch (Nodes.requireOperator(node)) {
-            case Rel.Filter filter -> List.of(new FilterRows(node, filter.condition()));
+            case Rel.Filter filter -> filters(new FilterRows(node, filter.condition()));
             case Rel.Project project -> List.of(new ProjectRows(node, project.expressions()));
             case Rel.Join join -> joins(node, join);
             case Rel.Lateral lateral -> List.of(new LateralJoin(node, lateral));
             case Rel.Aggregate aggregate -> aggregates(node, aggregate);
             case Rel.Distinct distinct ->
                     DistinctRows.all(node, distinct.slots(), usesIndexOrder());
+            case Rel.Window window -> WindowRows.all(node, window, uses(PlannerRule.WINDOW_ORDER));
+            case Rel.SetOperation union
+                    when union.kind() == Rel.SetKind.UNION
+                            && union.all()
+                            && uses(PlannerRule.MERGE_APPEND) ->
+                    List.of(new DirectOperator(node, union), new MergeAppend(node));
             case Rel other -> List.of(new DirectOperator(node, other));
         };
+    }
+
+    private List<PhysicalOperator> filters(FilterRows filter) {
+        BoundedWindow bounded = uses(PlannerRule.WINDOW_ORDER) ? BoundedWindow.of(filter) : null;
+        return bounded == null ? List.of(filter) : List.of(bounded, filter);
     }
 
     private List<PhysicalOperator> scans(LogicalScan scan) {
@@ -103,6 +114,9 @@ public final class Implementations {
         if (!spec.keys().isEmpty()) {
             boolean topN = spec.limit() != null && uses(PlannerRule.TOP_ROWS);
             operators.add(new SortRows(sort, spec, topN));
+            if (usesIndexOrder() && uses(PlannerRule.INCREMENTAL_SORT)) {
+                operators.addAll(IncrementalSort.all(sort, spec));
+            }
             SeqScan scan = topN ? pushedScan(sort.getInput()) : null;
             if (scan != null) {
                 operators.add(new PushedTopN(sort, spec, scan));

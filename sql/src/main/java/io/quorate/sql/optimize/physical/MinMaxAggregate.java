@@ -18,27 +18,58 @@ import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Computes min and max over a table from one row each: the first in the order of the argument.
+/// Computes min and max over a table, or a UNION ALL of tables, from one row each: the first in the order of the argument.
 ///
-/// @param inputs for each call, a scan of the rows in which its argument is not NULL
+/// @param inputs for each call, the rows in which its argument is not NULL
 record MinMaxAggregate(RelNode node, Rel.Aggregate aggregate, List<RelNode> inputs)
         implements PhysicalOperator {
     /// Null for any other aggregate.
     static @Nullable MinMaxAggregate of(RelNode node, Rel.Aggregate aggregate) {
-        if (!(Nodes.logical(node.getInput(0)) instanceof LogicalScan scan)
-                || !aggregate.groups().isEmpty()
+        if (!aggregate.groups().isEmpty()
                 || !aggregate.sets().isPlain()
                 || aggregate.calls().isEmpty()
-                || !aggregate.calls().stream().allMatch(MinMaxAggregate::isMinOrMax)
-                || scan.read().conjuncts().stream().anyMatch(Exprs::isVolatile)) {
+                || !aggregate.calls().stream().allMatch(MinMaxAggregate::isMinOrMax)) {
             return null;
         }
         List<RelNode> inputs = new ArrayList<>();
         for (AggregateCall call : aggregate.calls()) {
-            Expr present = new Expr.IsNull(call.arguments().getFirst(), true);
-            inputs.add(scan.with(scan.read().and(List.of(present))));
+            RelNode present =
+                    filtered(node.getInput(0), new Expr.IsNull(call.arguments().getFirst(), true));
+            if (present == null) {
+                return null;
+            }
+            inputs.add(present);
         }
         return new MinMaxAggregate(node, aggregate, inputs);
+    }
+
+    /// A copy of the node whose scans have another conjunct; null unless it only scans, projects and appends.
+    private static @Nullable RelNode filtered(RelNode node, Expr conjunct) {
+        RelNode logical = Nodes.logical(node);
+        if (logical instanceof LogicalScan scan) {
+            return scan.read().conjuncts().stream().anyMatch(Exprs::isVolatile)
+                    ? null
+                    : scan.with(scan.read().and(List.of(conjunct)));
+        }
+        Expr below =
+                switch (Nodes.operator(logical)) {
+                    case Rel.Project project
+                            when project.expressions().stream().noneMatch(Exprs::hasSideEffects) ->
+                            Exprs.replaceColumns(conjunct, project.expressions());
+                    case Rel.SetOperation union
+                            when union.kind() == Rel.SetKind.UNION && union.all() ->
+                            conjunct;
+                    case null, default -> null;
+                };
+        List<RelNode> inputs = new ArrayList<>();
+        for (RelNode input : logical.getInputs()) {
+            RelNode copy = below == null ? null : filtered(input, below);
+            if (copy == null) {
+                return null;
+            }
+            inputs.add(copy);
+        }
+        return below == null ? null : logical.copy(logical.getTraitSet(), inputs);
     }
 
     private static boolean isMinOrMax(AggregateCall call) {

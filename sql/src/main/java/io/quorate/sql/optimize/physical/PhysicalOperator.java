@@ -10,6 +10,11 @@ public interface PhysicalOperator {
     /// The logical nodes that it reads.
     List<RelNode> inputs();
 
+    /// The nodes that it reads in order to meet a requirement.
+    default List<RelNode> inputs(Requirement required) {
+        return inputs();
+    }
+
     /// What it requires of each input in order to meet a requirement; null if it cannot meet it.
     @Nullable List<Requirement> requirements(Requirement required);
 

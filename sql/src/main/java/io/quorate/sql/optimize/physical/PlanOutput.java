@@ -2,6 +2,7 @@ package io.quorate.sql.optimize.physical;
 
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.SortKey;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.PlanNode;
 import java.util.List;
@@ -20,6 +21,14 @@ public record PlanOutput(PlanNode node, @Nullable List<Expr> columns) {
     /// An expression over the logical columns as one over the plan's rows.
     Expr map(Expr expr) {
         return columns == null ? expr : Exprs.replaceColumns(expr, columns);
+    }
+
+    List<SortKey> mapKeys(List<SortKey> keys) {
+        return columns == null
+                ? keys
+                : keys.stream()
+                        .map(key -> key.withSlot(((Expr.ColumnRef) columns.get(key.slot())).slot()))
+                        .toList();
     }
 
     List<Expr> mapAll(List<Expr> expressions) {

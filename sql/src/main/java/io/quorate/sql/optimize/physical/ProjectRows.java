@@ -21,7 +21,8 @@ record ProjectRows(RelNode node, List<Expr> expressions) implements PhysicalOper
 
     @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        Requirement below = required.mapKeys(key -> Exprs.replaceColumns(key, expressions));
+        Requirement below =
+                required.mapKeys(key -> Exprs.replaceColumns(key, expressions)).withoutConstants();
         return below.order().stream().anyMatch(each -> Exprs.hasSideEffects(each.key()))
                 ? null
                 : List.of(below);

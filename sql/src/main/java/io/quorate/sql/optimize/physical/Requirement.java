@@ -3,6 +3,7 @@ package io.quorate.sql.optimize.physical;
 import io.quorate.sql.algebra.AggregateCall.Order;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.SortKey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,31 @@ public record Requirement(List<Order> order, double fraction) {
 
     Requirement unordered() {
         return new Requirement(List.of(), fraction);
+    }
+
+    /// The order as sort keys; null unless all its keys are columns.
+    @Nullable List<SortKey> sortKeys() {
+        List<SortKey> keys = new ArrayList<>();
+        for (Order each : order) {
+            if (!(each.key() instanceof Expr.ColumnRef column)) {
+                return null;
+            }
+            keys.add(
+                    new SortKey(
+                            column.slot(), column.type(), each.descending(), each.nullsFirst()));
+        }
+        return keys;
+    }
+
+    /// Without the keys that are the same in all rows, such as a CASE that was folded to NULL.
+    Requirement withoutConstants() {
+        return new Requirement(
+                order.stream()
+                        .filter(each ->
+                                !(each.key() instanceof Expr.Leaf)
+                                        || each.key() instanceof Expr.ColumnRef)
+                        .toList(),
+                fraction);
     }
 
     /// Whether the order reads only columns below this slot.

@@ -7,7 +7,6 @@ import io.quorate.sql.optimize.cost.CostModel;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.rel.SortSpec;
 import io.quorate.sql.plan.PlanNode;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
@@ -36,11 +35,7 @@ record SortRows(Sort node, SortSpec spec, boolean topN) implements PhysicalOpera
     @Override
     public PlanOutput build(Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
         PlanOutput input = inputs.getFirst();
-        List<SortKey> keys = new ArrayList<>();
-        for (SortKey key : spec.keys()) {
-            Expr column = input.map(new Expr.ColumnRef(key.slot(), key.type()));
-            keys.add(key.withSlot(((Expr.ColumnRef) column).slot()));
-        }
+        List<SortKey> keys = input.mapKeys(spec.keys());
         PlanNode below = builder.asIs(input);
         double rows = Metadata.rows(node);
         Expr limit = spec.limit();

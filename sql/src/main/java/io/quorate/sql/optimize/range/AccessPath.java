@@ -133,7 +133,7 @@ public final class AccessPath {
                                 .map(atom -> compiled.computeIfAbsent(atom, compile))
                                 .toList());
             }
-            planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns)));
+            planned.add(new IndexAccess.Span(span.index(), List.copyOf(columns), span.byRowKey()));
         }
         return new IndexAccess(index, kind, List.copyOf(planned), reverse, conditions, implied);
     }

@@ -5,8 +5,10 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Implication;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.ColumnOrder;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -71,6 +73,10 @@ public final class AccessPaths {
             if (union != null) {
                 paths.add(union);
             }
+            AccessPath byRowKey = finder.byRowKey(conjunct, conjuncts);
+            if (byRowKey != null) {
+                paths.add(byRowKey);
+            }
         }
         return paths;
     }
@@ -126,6 +132,37 @@ public final class AccessPaths {
                 implied,
                 rest,
                 orderOf(index, conjuncts),
+                false);
+    }
+
+    /// Null unless the conjunct lists values of `ctid`, which follows the columns in a scan with keys.
+    private @Nullable AccessPath byRowKey(Expr conjunct, List<Expr> conjuncts) {
+        Expr.ColumnRef rowKey =
+                new Expr.ColumnRef(firstSlot + table.columns().size(), SqlType.BYTEA);
+        if (!Exprs.any(conjunct, rowKey::equals) || isGiven.test(rowKey)) {
+            return null;
+        }
+        KeyPredicates predicates =
+                new KeyPredicates(
+                        List.of(new KeyColumn(rowKey, true, ColumnOrder.ASCENDING)), isGiven);
+        List<Span> spans = new ArrayList<>();
+        for (Term term : predicates.terms(conjunct)) {
+            if (!term.exact()
+                    || term.atoms().size() != 1
+                    || !term.atoms().getFirst().comparison().isEquality()) {
+                return null;
+            }
+            spans.add(Span.ofRowKeys(table.primary(), term.atoms().getFirst()));
+        }
+        List<Expr> rest = new ArrayList<>(conjuncts);
+        rest.remove(conjunct);
+        return new AccessPath(
+                table.primary(),
+                spans,
+                List.of(conjunct),
+                List.of(),
+                rest,
+                orderOf(table.primary(), conjuncts),
                 false);
     }
 

@@ -35,7 +35,9 @@ final class KeyPredicates {
                         yield List.of(term);
                     }
                 }
-                yield OPAQUE;
+                yield predicate instanceof Expr.IsTruth test && test.truth() && !test.negated()
+                        ? terms(test.operand())
+                        : OPAQUE;
             }
         };
     }

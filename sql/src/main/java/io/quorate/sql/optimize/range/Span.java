@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 ///
 /// @param columns the atoms of each of those columns
 /// @param seeks about how many keys or ranges they make
-record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks) {
+/// @param byRowKey whether its only atom names keys of rows, by `ctid`
+record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks, boolean byRowKey) {
     private static final int COMBINATIONS_MAX = 10_000;
 
     static Span of(IndexDescriptor index, Term term) {
@@ -39,7 +40,11 @@ record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks) {
             }
             seeks *= values;
         }
-        return new Span(index, columns, seeks);
+        return new Span(index, columns, seeks, false);
+    }
+
+    static Span ofRowKeys(IndexDescriptor primary, Atom keys) {
+        return new Span(primary, List.of(List.of(keys)), keys.values(), true);
     }
 
     boolean uses(Atom atom) {
@@ -59,6 +64,9 @@ record Span(IndexDescriptor index, List<List<Atom>> columns, int seeks) {
 
     /// Whether it names whole keys of a unique index.
     boolean isPoint() {
+        if (byRowKey) {
+            return true;
+        }
         for (int column = 0; column < index.columnIds().size(); column++) {
             if (!has(column, atom -> atom.comparison().isEquality())) {
                 return false;

@@ -50,7 +50,7 @@ final class PhysicalRel extends QuorateRel implements PhysicalNode {
         }
         RelOptCluster cluster = sibling.getCluster();
         List<RelNode> inputs = new ArrayList<>();
-        for (RelNode input : operator.inputs()) {
+        for (RelNode input : operator.inputs(required)) {
             inputs.add(RelOptRule.convert(input, traits(cluster, requirements.get(inputs.size()))));
         }
         return new PhysicalRel(sibling, traits(cluster, required), inputs, operator, required);

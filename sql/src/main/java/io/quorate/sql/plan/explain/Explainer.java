@@ -88,7 +88,7 @@ final class Explainer {
             case PlanNode.TableScan scan ->
                     filter(scan.filter(), names(scan.table(), scan.alias()), subplans);
             case PlanNode.IndexScan scan -> {
-                List<String> names = names(scan.table(), scan.alias());
+                List<String> names = names(scan);
                 line("Index Cond", conditions(scan.access(), names, subplans));
                 filter(scan.filter(), names, subplans);
             }
@@ -101,7 +101,7 @@ final class Explainer {
             case PlanNode.NestedLoop join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
             case PlanNode.LookupJoin join -> {
-                List<String> inner = names(join.table(), join.alias());
+                List<String> inner = keyed(names(join.table(), join.alias()), join.withKey());
                 List<String> both = new ArrayList<>(names(join.input()));
                 both.addAll(inner);
                 line("Index Cond", conditions(join.access(), both, subplans));
@@ -117,8 +117,24 @@ final class Explainer {
             case PlanNode.Window window -> {
                 List<String> names = names(window.input());
                 list("Partition Key", texts(window.partition(), names));
-                list("Sort Key", windowKeys(window, names));
+                list(window.presorted() ? "Presorted Key" : "Sort Key", windowKeys(window, names));
+                PlanNode.RunCondition run = window.runCondition();
+                if (run != null) {
+                    line(
+                            "Run Condition",
+                            "(%s <= %s)"
+                                    .formatted(
+                                            names(window).get(window.inputWidth() + run.call()),
+                                            ExprText.of(run.bound().expr(), names, constants)));
+                }
             }
+            case PlanNode.IncrementalSort sort -> {
+                List<String> keys = sortKeys(sort.keys(), names(sort.input()));
+                list("Sort Key", keys);
+                list("Presorted Key", keys.subList(0, sort.presorted()));
+            }
+            case PlanNode.MergeAppend append ->
+                    list("Sort Key", sortKeys(append.keys(), names(append)));
             case PlanNode.Sort sort -> list("Sort Key", sortKeys(sort.keys(), names(sort.input())));
             case PlanNode.TopRows top -> list("Sort Key", sortKeys(top.keys(), names(top.input())));
             case PlanNode.Insert insert when insert.conflict() != null ->
@@ -311,6 +327,7 @@ final class Explainer {
                 yield all;
             }
             case PlanNode.SetOperation operation -> names(operation.left());
+            case PlanNode.MergeAppend append -> names(append.inputs().getFirst());
             case PlanNode.With with -> names(with.body());
             case PlanNode.Recursive recursive -> names(recursive.base());
             case PlanNode.CommonScan scan -> List.of();
@@ -343,7 +360,7 @@ final class Explainer {
     private static List<String> keyed(List<String> names, boolean withKey) {
         List<String> all = new ArrayList<>(names);
         if (withKey) {
-            all.add("key");
+            all.add("ctid");
         }
         return all;
     }

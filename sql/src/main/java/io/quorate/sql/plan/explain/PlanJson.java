@@ -103,7 +103,9 @@ public final class PlanJson {
         if (!step.label().isEmpty()) {
             return step.label().startsWith("SubPlan") ? "SubPlan" : "InitPlan";
         }
-        return parent instanceof PlanNode.SetOperation ? "Member" : place == 0 ? "Outer" : "Inner";
+        return parent instanceof PlanNode.SetOperation || parent instanceof PlanNode.MergeAppend
+                ? "Member"
+                : place == 0 ? "Outer" : "Inner";
     }
 
     private static double cost(PlanStep step) {

@@ -53,6 +53,8 @@ final class PlanTitles {
             case PlanNode.Given given -> "Given Rows";
             case PlanNode.Window window -> "WindowAgg";
             case PlanNode.Sort sort -> "Sort";
+            case PlanNode.IncrementalSort _ -> "Incremental Sort";
+            case PlanNode.MergeAppend _ -> "Merge Append";
             case PlanNode.Limit limit -> "Limit";
             case PlanNode.TopRows top -> "Top-N Sort";
             case PlanNode.Distinct distinct -> "Unique";

@@ -52,7 +52,8 @@ public final class CachedPlans {
         Schema schema = session.schema();
         if (schema != schemas.catalog().schema(schema.databaseOid())
                 || !schemas.leases().isLeased(schema.catalog())
-                || session.stages() != StageChoice.AUTO) {
+                || session.stages() != StageChoice.AUTO
+                || !session.disabledRules().isEmpty()) {
             return null;
         }
         List<String> searchPath = session.searchPath();

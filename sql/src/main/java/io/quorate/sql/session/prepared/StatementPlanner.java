@@ -280,7 +280,7 @@ public final class StatementPlanner {
     }
 
     private Planner planner() {
-        return planner.with(session.stages());
+        return planner.with(session.stages()).without(session.disabledRules());
     }
 
     /// Planning changes nothing, so a bug there fails only this statement.

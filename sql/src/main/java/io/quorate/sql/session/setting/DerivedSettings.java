@@ -2,18 +2,26 @@ package io.quorate.sql.session.setting;
 
 import io.quorate.sql.access.Principal;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SessionFormat.IntervalStyle;
 import io.quorate.sql.type.datetime.Zones;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// What every value and every name needs to know of the settings, kept until one of them changes.
 public final class DerivedSettings {
+    /// The settings that switch an operator off.
+    private static final Map<String, PlannerRule> OPERATOR_SWITCHES =
+            Map.of("enable_incremental_sort", PlannerRule.INCREMENTAL_SORT);
+
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;
     private final SessionRoles roles;
@@ -24,7 +32,12 @@ public final class DerivedSettings {
     /// The settings, read.
     ///
     /// @param plain a format that knows neither the transaction nor the schema
-    private record Read(long version, String searchPath, SessionFormat plain, StageChoice stages) {}
+    private record Read(
+            long version,
+            String searchPath,
+            SessionFormat plain,
+            StageChoice stages,
+            Set<PlannerRule> disabledRules) {}
 
     /// The schemas of `search_path` that exist in a schema.
     private record Path(Read of, Schema schema, Principal role, List<String> existing) {}
@@ -75,6 +88,10 @@ public final class DerivedSettings {
         return read().stages();
     }
 
+    public Set<PlannerRule> disabledRules() {
+        return read().disabledRules();
+    }
+
     private Read read() {
         Read last = read;
         if (last == null || last.version() != settings.version()) {
@@ -89,10 +106,21 @@ public final class DerivedSettings {
                             settings.version(),
                             path,
                             plainFormat(),
-                            StageChoice.valueOf(stages.toUpperCase(Locale.ROOT)));
+                            StageChoice.valueOf(stages.toUpperCase(Locale.ROOT)),
+                            switchedOff());
             read = last;
         }
         return last;
+    }
+
+    private Set<PlannerRule> switchedOff() {
+        Set<PlannerRule> rules = EnumSet.noneOf(PlannerRule.class);
+        OPERATOR_SWITCHES.forEach((name, rule) -> {
+            if (settings.require(name).equals("off")) {
+                rules.add(rule);
+            }
+        });
+        return rules;
     }
 
     private SessionFormat plainFormat() {

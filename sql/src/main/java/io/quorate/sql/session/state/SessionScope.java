@@ -8,6 +8,7 @@ import io.quorate.sql.api.Session.Notice;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.option.StageChoice;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Statement;
@@ -20,6 +21,7 @@ import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,11 @@ public final class SessionScope {
     /// Whether queries may run on several nodes.
     public StageChoice stages() {
         return derived.stages();
+    }
+
+    /// The optimizations that its settings switch off.
+    public Set<PlannerRule> disabledRules() {
+        return derived.disabledRules();
     }
 
     /// Catches up with schema changes that this node may have missed.

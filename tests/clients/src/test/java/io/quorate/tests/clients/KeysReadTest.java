@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -107,13 +108,59 @@ class KeysReadTest {
 
     @TestFactory
     Stream<DynamicTest> statementsReadWhatTheyNeed() throws IOException {
-        return Files.readAllLines(Path.of("src/test/resources/access-paths.txt")).stream()
+        return statements("access-paths.txt", rows -> 2 * rows + 64);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> ordersAndSimplifiedConditionsSaveReads() throws IOException {
+        return statements("short-reads.txt", rows -> 5 * rows + 20);
+    }
+
+    @Test
+    void aForeignKeyUsesAPartialIndex() throws SQLException {
+        try {
+            execute(
+                    indexed,
+                    """
+                    BEGIN;
+                    CREATE TABLE parent (id int PRIMARY KEY, code varchar(9) UNIQUE);
+                    CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent,
+                        code varchar(9) REFERENCES parent (code) ON DELETE CASCADE);
+                    CREATE INDEX ON child (parent) WHERE parent IS NOT NULL;
+                    CREATE INDEX ON child (code) WHERE code IS NOT NULL;
+                    INSERT INTO parent SELECT g, g FROM generate_series(1, 20) g;
+                    INSERT INTO child SELECT g, nullif(g % 2, 0), g % 20 + 1 FROM generate_series(1, 100) g;
+                    COMMIT
+                    """);
+            assertThat(keysRead("DELETE FROM parent WHERE id > 18"))
+                    .isLessThanOrEqualTo(5 * 12 + 20);
+            assertThat(query(indexed, "SELECT count(*) FROM child")).containsExactly("90");
+        } finally {
+            execute(indexed, "ROLLBACK");
+        }
+    }
+
+    @Test
+    void aRowKeyOfAnotherTableFindsNothing() throws SQLException {
+        assertThat(
+                        query(
+                                indexed,
+                                "SELECT count(*) FROM ev WHERE ctid = ANY (ARRAY(SELECT ctid FROM usr LIMIT 3) || '{NULL,\"\",t}')"))
+                .containsExactly("0");
+    }
+
+    private Stream<DynamicTest> statements(String file, LongUnaryOperator keysMax)
+            throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources", file)).stream()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split(" \\| ", 2))
                 .map(parts ->
                         DynamicTest.dynamicTest(
                                 parts[1],
-                                () -> check(parts[1], 2 * Long.parseLong(parts[0]) + 64)));
+                                () ->
+                                        check(
+                                                parts[1],
+                                                keysMax.applyAsLong(Long.parseLong(parts[0])))));
     }
 
     private void check(String line, long keysMax) throws SQLException {

@@ -1,0 +1,99 @@
+package io.quorate.sql.exec.expression;
+
+import io.quorate.sql.algebra.EqualityList;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.type.SqlArray;
+import io.quorate.sql.type.SqlType;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Answers long `IN` lists, lists of rows, `= ANY` and `<> ALL` from a [ValueSet].
+final class HashedLists {
+    private HashedLists() {}
+
+    /// Null if the list is short, or its values may change from row to row.
+    ///
+    /// @param children compiled from those of the list
+    static @Nullable Evaluator inList(Expr.InList list, Evaluator[] children) {
+        SqlType type = EqualityList.hashType(list.equality());
+        if (type == null
+                || list.values().size() < Expr.InList.HASHED_SIZE
+                || !list.values().stream().allMatch(EqualityList::isFixed)) {
+            return null;
+        }
+        SqlType[] types = {type};
+        Evaluator[] operand = {children[0]};
+        Evaluator found;
+        if (list.values().stream().allMatch(Expr.Constant.class::isInstance)) {
+            ValueSet set =
+                    new ValueSet(
+                            types,
+                            list.values().stream()
+                                    .map(value -> ((Expr.Constant) value).value())
+                                    .toArray());
+            found = (frame, row) -> set.contains(Evaluator.all(operand, frame, row));
+        } else {
+            found = lookup(types, operand, Arrays.copyOfRange(children, 1, children.length));
+        }
+        return list.negated() ? Conditions.not(found) : found;
+    }
+
+    /// Whether the operands equal a row of values. Those are computed and hashed once in a statement.
+    static Evaluator lookup(SqlType[] types, Evaluator[] operands, Evaluator[] values) {
+        Object key = new Object();
+        return (frame, row) -> {
+            @Nullable Object[] probe = Evaluator.all(operands, frame, row);
+            return frame.statement()
+                    .kept(key, () -> new ValueSet(types, Evaluator.all(values, frame, row)))
+                    .contains(probe);
+        };
+    }
+
+    /// Null for other comparisons than `= ANY` and `<> ALL`.
+    static @Nullable Evaluator quantifiedArray(
+            Expr.QuantifiedArray expr, Evaluator left, Evaluator array) {
+        SqlType type =
+                expr.operator().isOperator(expr.all() ? "<>" : "=")
+                        ? EqualityList.hashType(expr.operator())
+                        : null;
+        if (type == null) {
+            return null;
+        }
+        boolean isFixed = EqualityList.isFixed(expr.array());
+        Object key = new Object();
+        return (frame, row) -> {
+            Object operand = left.evaluate(frame, row);
+            LastArray last = frame.statement().kept(key, LastArray::new);
+            Object value = isFixed && last.array != null ? last.array : array.evaluate(frame, row);
+            if (!(value instanceof SqlArray elements)) {
+                return null;
+            }
+            ValueSet set = last.setOf(elements, type);
+            if (set == null) {
+                return Conditions.compareEach(expr, operand, elements, frame);
+            }
+            Boolean found = set.contains(new @Nullable Object[] {operand});
+            return expr.all() ? Conditions.negated(found) : found;
+        };
+    }
+
+    /// The array that an expression met last. It is hashed when it comes again, as that of a parameter, of a subquery or of
+    /// a join's outer row does.
+    private static final class LastArray {
+        private @Nullable SqlArray array;
+        private @Nullable ValueSet set;
+
+        @SuppressWarnings(
+                "ReferenceEquality") // Comparing the elements would cost as much as the search.
+        @Nullable ValueSet setOf(SqlArray met, SqlType type) {
+            if (met != array) {
+                array = met;
+                set = null;
+            } else if (set == null && met.size() >= Expr.InList.HASHED_SIZE) {
+                set = new ValueSet(new SqlType[] {type}, met.toArray());
+            }
+            return set;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.sql.exec.sort;
+
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.exec.runtime.Evaluator;
+import io.quorate.sql.exec.runtime.Frame;
+import io.quorate.sql.exec.runtime.Operator;
+import io.quorate.sql.exec.runtime.RowOrder;
+import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.ValueSize;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Merges ordered inputs. Of equal rows, those of the earlier input come first.
+public final class MergeAppendOperator implements Operator {
+    /// All inputs are open at once. Each is taken to buffer as much as it has returned, up to a page of this size.
+    private static final long PAGE_BYTES = 1 << 20;
+
+    private static final class Branch {
+        final int number;
+        final Operator operator;
+        @Nullable Object[] head = Evaluator.NO_ROW;
+        long bufferedBytes;
+
+        Branch(int number, Operator operator) {
+            this.number = number;
+            this.operator = operator;
+        }
+    }
+
+    private final List<Branch> branches = new ArrayList<>();
+    private final PriorityQueue<Branch> heap;
+    private boolean isStarted;
+    private long bufferedBytes;
+
+    /// The branch of the last row. It advances only when another row is asked for.
+    private @Nullable Branch last;
+
+    public MergeAppendOperator(PlanNode.MergeAppend node, Frame frame) {
+        node.inputs()
+                .forEach(input -> branches.add(new Branch(branches.size(), frame.operator(input))));
+        RowOrder order = new RowOrder(node.keys());
+        heap =
+                new PriorityQueue<>((left, right) -> {
+                    int byKeys = order.compare(left.head, right.head);
+                    return byKeys != 0 ? byKeys : Integer.compare(left.number, right.number);
+                });
+    }
+
+    /// Each branch begins with twice its share.
+    @Override
+    public void expect(int rows) {
+        int each = Math.clamp(Math.ceilDiv(2L * rows, branches.size()), 1, rows);
+        branches.forEach(branch -> branch.operator.expect(each));
+    }
+
+    @Override
+    public void open() {}
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        if (!isStarted) {
+            isStarted = true;
+            for (Branch branch : branches) {
+                branch.operator.open();
+                advance(branch);
+            }
+        } else if (last != null) {
+            advance(last);
+        }
+        last = heap.poll();
+        return last == null ? null : last.head;
+    }
+
+    private void advance(Branch branch) {
+        Cancellation.step();
+        @Nullable Object[] row = branch.operator.next();
+        if (row == null) {
+            bufferedBytes -= branch.bufferedBytes;
+            return;
+        }
+        if (branch.bufferedBytes < PAGE_BYTES) {
+            long bytes = ValueSize.ofRow(row);
+            branch.bufferedBytes += bytes;
+            bufferedBytes += bytes;
+            StatementMemory.need(bufferedBytes);
+        }
+        branch.head = row;
+        heap.add(branch);
+    }
+
+    @Override
+    public void close() {
+        heap.clear();
+        branches.forEach(branch -> branch.operator.close());
+    }
+}
