@@ -104,6 +104,15 @@ public interface BodyRunner extends AutoCloseable {
 
     SessionFormat format();
 
+    /// Of a setting with a dot in its name; null if it is not set.
+    @Nullable String setting(String name);
+
+    /// Tells the routines that this one calls its line of CONTEXT.
+    void describeBy(Supplier<String> place);
+
+    /// The CONTEXT of the routines and statements around this call, each line after a line break.
+    String callers();
+
     // The session's cursors.
 
     /// Returns its name.
@@ -115,6 +124,9 @@ public interface BodyRunner extends AutoCloseable {
     boolean hasCursor(String name);
 
     Result fetch(UtilityStatement.Fetch fetch, RowSink sink);
+
+    /// The remaining rows of a cursor, which outlive the transaction.
+    BodyRows loopOver(String cursor);
 
     void closeCursor(String name);
 

@@ -110,6 +110,11 @@ public record SqlType(
             preferred(1562, "varbit", TypeKind.VARBIT, TypeCategory.BIT_STRING, -1, 1563);
     public static final SqlType NUMERIC =
             base(1700, "numeric", TypeKind.NUMERIC, TypeCategory.NUMERIC, -1, 1231);
+
+    /// The name of a cursor.
+    public static final SqlType REFCURSOR =
+            base(1790, "refcursor", TypeKind.TEXT, TypeCategory.USER, -1, 2201);
+
     public static final SqlType MONEY =
             base(790, "money", TypeKind.MONEY, TypeCategory.NUMERIC, 8, 791);
     public static final SqlType UUID =

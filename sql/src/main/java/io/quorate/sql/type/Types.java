@@ -79,7 +79,8 @@ public final class Types {
                         SqlType.INTERVAL,
                         SqlType.BIT,
                         SqlType.VARBIT,
-                        SqlType.NUMERIC));
+                        SqlType.NUMERIC,
+                        SqlType.REFCURSOR));
         types.addAll(
                 List.of(
                         SqlType.REGPROCEDURE,

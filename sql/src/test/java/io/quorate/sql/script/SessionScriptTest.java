@@ -203,7 +203,7 @@ final class SessionScriptTest {
             notices(session, lines);
         } catch (QuorateException error) {
             notices(session, lines);
-            lines.add("ERROR " + error.code().sqlState() + ": " + error.message());
+            lines.add("ERROR " + error.sqlState() + ": " + error.message());
             if (error.detail() != null) {
                 lines.add("DETAIL: " + error.detail());
             }

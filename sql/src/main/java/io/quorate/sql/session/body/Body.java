@@ -90,6 +90,10 @@ final class Body implements BodyRunner {
     private @Nullable Runnable resumeCaller;
 
     private int subtransactions;
+    private @Nullable Supplier<String> place;
+
+    /// The statement or query of an expression that runs now.
+    private @Nullable BodyPlan running;
 
     // For simple expressions.
     private @Nullable CallContext calls;
@@ -255,7 +259,11 @@ final class Body implements BodyRunner {
             if (bound.statement().columns().size() != 1) {
                 int count = bound.statement().columns().size();
                 throw new QuorateException(
-                                ErrorCode.SYNTAX_ERROR, "query returned " + count + " columns")
+                                ErrorCode.SYNTAX_ERROR,
+                                (plan.kind().endsWith("assignment") ? "assignment source" : "query")
+                                        + " returned "
+                                        + count
+                                        + " columns")
                         .withContext("query: " + plan.text())
                         .withPosition(1);
             }
@@ -302,6 +310,7 @@ final class Body implements BodyRunner {
     @Override
     public Result run(BodyStatement statement, Variables variables, int rowsMax, RowSink sink) {
         beginStatement();
+        running = (BodyPlan) statement;
         try {
             return StatementKinds.hasPlan(statement.tree())
                     ? runPlanned((BodyPlan) statement, variables, rowsMax, sink)
@@ -309,6 +318,7 @@ final class Body implements BodyRunner {
         } catch (QuorateException error) {
             throw runner.visible(error);
         } finally {
+            running = null;
             bodies.noteChange();
         }
     }
@@ -542,6 +552,30 @@ final class Body implements BodyRunner {
         return session.format();
     }
 
+    @Override
+    public @Nullable String setting(String name) {
+        return session.settings().get(name);
+    }
+
+    @Override
+    public void describeBy(Supplier<String> newPlace) {
+        place = newPlace;
+    }
+
+    @Override
+    public String callers() {
+        StringBuilder lines = new StringBuilder();
+        for (Body each = parent; each != null; each = each.parent) {
+            if (each.place != null && each.running != null) {
+                lines.append("\n%s \"%s\"".formatted(each.running.kind(), each.running.text()));
+            }
+            if (each.place != null) {
+                lines.append('\n').append(each.place.get());
+            }
+        }
+        return lines.toString();
+    }
+
     // Cursors.
 
     @Override
@@ -576,6 +610,29 @@ final class Body implements BodyRunner {
         } finally {
             bodies.noteChange();
         }
+    }
+
+    @Override
+    public BodyRows loopOver(String name) {
+        NamedPortal cursor = bodies.cursors().move(name);
+        LoopRows rows =
+                new LoopRows(
+                        Check.present(
+                                ((StatementHandle) cursor.statement()).outputs(), "it has rows"),
+                        (rowsMax, sink) -> {
+                            if (!cursor.isOpen()) {
+                                throw new QuorateException(
+                                        ErrorCode.INVALID_CURSOR_STATE,
+                                        "cursor \"" + name + "\" was closed inside its loop");
+                            }
+                            // One at a time, since the loop may move the cursor too.
+                            return cursor.execute(Math.min(rowsMax, 1), sink)
+                                    instanceof Portal.Outcome.Suspended;
+                        },
+                        bodies.workspaces(),
+                        loops::remove);
+        loops.add(rows);
+        return rows;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.quorate.sql.ddl.DdlExecutor;
 import io.quorate.sql.ddl.DdlStatements;
 import io.quorate.sql.ddl.region.RegionListing;
 import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -23,6 +24,7 @@ import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.plpgsql.PlFunction;
 import io.quorate.sql.session.body.ClientStatements;
 import io.quorate.sql.session.copy.CopyStatements;
 import io.quorate.sql.session.portal.Cursors;
@@ -34,6 +36,7 @@ import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.runner.Bodies;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
 import io.quorate.sql.session.runner.StatementContext;
@@ -44,6 +47,7 @@ import io.quorate.sql.session.transaction.TransactionState;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares any statement and makes its portal. One without a plan is a utility statement, and goes to the class of its
@@ -66,6 +70,7 @@ public final class StatementDispatcher implements ClientStatements {
     private final Explanations explanations;
     private final NodeStatements nodes;
     private final CopyStatements copies;
+    private final Supplier<Bodies> bodies;
 
     public StatementDispatcher(
             Services services,
@@ -82,6 +87,7 @@ public final class StatementDispatcher implements ClientStatements {
         session = functions.session();
         transactions = session.transactions();
         sequences = functions.sequences();
+        bodies = functions.bodies();
         planner = portals.planner();
         runner = portals.runner();
         settings = new SettingStatements(session);
@@ -261,12 +267,28 @@ public final class StatementDispatcher implements ClientStatements {
             case SessionStatement.ShowNodes _ -> nodes.show();
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
-            case UtilityStatement.Do code -> throw DdlErrors.unsupported("DO", code.position());
+            case UtilityStatement.Do code -> done(runBlock(code, context));
             case UtilityStatement.Call call -> throw DdlErrors.unsupported("CALL", call.position());
             case Statement.Unsupported other ->
                     throw DdlErrors.unsupported(other.command(), other.position());
             case Query _, DataStatement _ -> throw Check.unreachable("it has a plan");
         };
+    }
+
+    private String runBlock(UtilityStatement.Do block, StatementContext context) {
+        String language = block.language() == null ? "plpgsql" : block.language().text();
+        if (List.of("sql", "c", "internal").contains(language)) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "language \"" + language + "\" does not support inline code execution");
+        }
+        if (!language.equals("plpgsql")) {
+            throw DdlErrors.unsupported("language \"" + language + "\"", block.position());
+        }
+        try (BodyRunner body = bodies.get().enterProcedure(context, true)) {
+            PlFunction.runBlock(block.code(), body);
+        }
+        return "DO";
     }
 
     private String changeSchema(Statement statement, SchemaChange ddl) {

@@ -1,0 +1,127 @@
+package io.quorate.sql.plpgsql;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.Coercion;
+import io.quorate.sql.type.SessionFormat;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.TypedDatum;
+import io.quorate.sql.type.cast.Casts;
+import io.quorate.sql.type.encoding.TypeText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Converts the values that go to one place: by an assignment cast, or else by way of text. It remembers its last cast.
+final class Conversion {
+    private @Nullable SqlType lastSource;
+    private @Nullable SqlType lastTarget;
+    private @Nullable Coercion lastCast;
+
+    /// @param target not `record`
+    @Nullable Object apply(
+            @Nullable Object value, SqlType source, BodyType target, BodyRunner runner) {
+        Object converted = value;
+        if (value != null && !fits(source, target.type())) {
+            converted =
+                    target.fields().isEmpty() || !(value instanceof List<?> record)
+                            ? cast(value, source, target.type(), runner)
+                            : row(target, fieldsOf(record), valuesOf(record), runner);
+        }
+        if (target.domain() != 0) {
+            runner.checkDomain(converted, target);
+        }
+        return converted;
+    }
+
+    private static boolean fits(SqlType source, SqlType target) {
+        return source.sameTypeAs(target)
+                && (target.typmod() < 0 || target.typmod() == source.typmod())
+                && !target.sameTypeAs(SqlType.RECORD)
+                // The type may have been altered since the value was made.
+                && source.fields().equals(target.fields());
+    }
+
+    private @Nullable Object cast(Object value, SqlType source, SqlType target, BodyRunner runner) {
+        if (source != lastSource || target != lastTarget) {
+            lastCast = Casts.find(source, target, CastContext.ASSIGNMENT);
+            lastSource = source;
+            lastTarget = target;
+        }
+        Coercion cast = lastCast;
+        if (cast != null) {
+            return cast.apply(
+                    value, cast.dependsOnSession() ? runner.format() : SessionFormat.DEFAULT);
+        }
+        return Check.present(
+                        Casts.find(SqlType.UNKNOWN, target, CastContext.ASSIGNMENT),
+                        "every type is read from text")
+                .apply(TypeText.encode(source, value, runner.format()), runner.format());
+    }
+
+    /// A row of a type, from values by position. Missing ones are null, and further ones are ignored.
+    static List<TypedDatum> row(
+            BodyType type,
+            List<OutputColumn> columns,
+            @Nullable Object[] values,
+            BodyRunner runner) {
+        List<TypedDatum> row = new ArrayList<>(type.fields().size());
+        for (OutputColumn field : type.fields()) {
+            int i = row.size();
+            boolean isGiven = i < columns.size();
+            row.add(
+                    field(
+                            field,
+                            isGiven ? values[i] : null,
+                            isGiven ? columns.get(i).type() : field.type(),
+                            runner));
+        }
+        return row;
+    }
+
+    static TypedDatum field(
+            OutputColumn field, @Nullable Object value, SqlType source, BodyRunner runner) {
+        boolean isReady =
+                field.declared().domain() == 0 && (value == null || source.equals(field.type()));
+        return new TypedDatum(
+                field.name(),
+                field.type(),
+                isReady
+                        ? value
+                        : new Conversion().apply(value, source, BodyType.of(field), runner));
+    }
+
+    /// A record of a query's row.
+    static List<TypedDatum> record(List<OutputColumn> columns, @Nullable Object[] values) {
+        List<TypedDatum> record = new ArrayList<>(columns.size());
+        for (OutputColumn column : columns) {
+            record.add(new TypedDatum(column.name(), column.type(), values[record.size()]));
+        }
+        return record;
+    }
+
+    static List<OutputColumn> fieldsOf(List<?> record) {
+        List<OutputColumn> fields = new ArrayList<>(record.size());
+        for (Object each : record) {
+            TypedDatum datum = (TypedDatum) each;
+            fields.add(
+                    OutputColumn.computed(
+                            Objects.requireNonNullElse(datum.name(), "f" + (fields.size() + 1)),
+                            datum.type().kind() == TypeKind.UNKNOWN ? SqlType.TEXT : datum.type()));
+        }
+        return fields;
+    }
+
+    static @Nullable Object[] valuesOf(List<?> record) {
+        @Nullable Object[] values = new Object[record.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = ((TypedDatum) record.get(i)).value();
+        }
+        return values;
+    }
+}

@@ -1,0 +1,203 @@
+package io.quorate.sql.plpgsql;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.common.memory.StatementMemory;
+import io.quorate.sql.nested.BodyExpression;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.nested.RowStore;
+import io.quorate.sql.nested.Variables;
+import io.quorate.sql.plpgsql.syntax.Fragment;
+import io.quorate.sql.plpgsql.syntax.Header;
+import io.quorate.sql.plpgsql.syntax.Program;
+import io.quorate.sql.plpgsql.syntax.Slot;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// A PL/pgSQL body, ready to be called. It keeps the plans of its SQL, and so belongs to one session.
+public final class PlFunction {
+    /// What the tokens and trees of a DO block take.
+    private static final long BYTES_PER_CHARACTER = 32;
+
+    private final Program program;
+    private final String signature;
+    private final Variables.Precedence precedence;
+    private final int[] outputs;
+    private final int foundSlot;
+
+    // By fragment.
+    private final @Nullable BodyExpression[] expressions;
+    private final @Nullable BodyStatement[] statements;
+
+    // By slot.
+    private final @Nullable BodyType[] types;
+    private final long[] typeVersions;
+    private final Conversion[] conversions;
+
+    private final Conversion resultConversion = new Conversion();
+
+    /// Throws if the source has a syntax error.
+    ///
+    /// @param signature as CONTEXT shows it, such as `f(integer)`
+    public PlFunction(Header header, String signature, String source, BodyRunner runner) {
+        this.signature = signature;
+        program = Program.parse(header, source);
+        precedence = program.precedence() == null ? precedenceOf(runner) : program.precedence();
+        outputs =
+                IntStream.range(0, header.parameters().size())
+                        .filter(i -> header.parameters().get(i).isOutput())
+                        .toArray();
+        foundSlot = Check.present(program.predefined().get("found"), "it is predefined").index();
+        expressions = new BodyExpression[program.fragments()];
+        statements = new BodyStatement[program.fragments()];
+        types = new BodyType[program.slots().size()];
+        typeVersions = new long[types.length];
+        conversions = new Conversion[types.length];
+        Arrays.setAll(conversions, _ -> new Conversion());
+    }
+
+    private static Variables.Precedence precedenceOf(BodyRunner runner) {
+        return switch (Objects.requireNonNullElse(
+                runner.setting("plpgsql.variable_conflict"), "")) {
+            case "use_variable" -> Variables.Precedence.VARIABLE;
+            case "use_column" -> Variables.Precedence.COLUMN;
+            default -> Variables.Precedence.NEITHER;
+        };
+    }
+
+    /// DO.
+    public static void runBlock(String source, BodyRunner runner) {
+        long bytes = BYTES_PER_CHARACTER * source.length();
+        StatementMemory.pin(bytes);
+        try {
+            new PlFunction(Header.OF_BLOCK, Header.OF_BLOCK.name(), source, runner)
+                    .call(runner, new Object[0], null);
+        } finally {
+            StatementMemory.unpin(bytes);
+        }
+    }
+
+    /// Throws unless the types of all its variables exist.
+    public void checkTypes(BodyRunner runner) {
+        program.slots().forEach(slot -> typeOf(slot, runner));
+    }
+
+    /// Returns its value: with several output parameters, and for a procedure with any, a record of them.
+    ///
+    /// @param arguments one for each input parameter
+    /// @param set takes the values of a set-returning function, each as a row of one column; null for any other
+    public @Nullable Object call(
+            BodyRunner runner, @Nullable Object[] arguments, @Nullable RowStore set) {
+        try (Activation activation = new Activation(this, runner)) {
+            List<Header.Parameter> parameters = header().parameters();
+            int given = 0;
+            for (int i = 0; i < parameters.size(); i++) {
+                activation.bind(i, parameters.get(i).isInput() ? arguments[given++] : null);
+            }
+            return new Interpreter(activation, set).run();
+        }
+    }
+
+    Program program() {
+        return program;
+    }
+
+    Header header() {
+        return program.header();
+    }
+
+    String signature() {
+        return signature;
+    }
+
+    Variables.Precedence precedence() {
+        return precedence;
+    }
+
+    /// The slots of the output parameters.
+    int[] outputs() {
+        return outputs;
+    }
+
+    int foundSlot() {
+        return foundSlot;
+    }
+
+    Conversion conversionTo(Slot slot) {
+        return conversions[slot.index()];
+    }
+
+    Conversion conversionToResult() {
+        return resultConversion;
+    }
+
+    BodyExpression expression(Fragment fragment, BodyRunner runner) {
+        BodyExpression prepared = expressions[fragment.id()];
+        if (prepared == null) {
+            prepared =
+                    switch (fragment) {
+                        case Fragment.Value value ->
+                                runner.prepareExpression(
+                                        value.isAssignment()
+                                                ? "PL/pgSQL assignment"
+                                                : "SQL expression",
+                                        value.text(),
+                                        value.query());
+                        case Fragment.Part part ->
+                                runner.prepareAssignment(
+                                        part.text(), part.variable(), part.part(), part.value());
+                        case Fragment.Sql _ -> throw Check.unreachable("a statement has no value");
+                    };
+            expressions[fragment.id()] = prepared;
+        }
+        return prepared;
+    }
+
+    BodyStatement statement(Fragment.Sql sql, BodyRunner runner) {
+        BodyStatement prepared = statements[sql.id()];
+        if (prepared == null) {
+            prepared = runner.prepare(sql.text(), sql.tree());
+            statements[sql.id()] = prepared;
+        }
+        return prepared;
+    }
+
+    /// The declared type in the session's current schema.
+    BodyType typeOf(Slot slot, BodyRunner runner) {
+        if (slot.type() instanceof Slot.Known known) {
+            return known.type();
+        }
+        BodyType type = types[slot.index()];
+        if (type == null || typeVersions[slot.index()] != runner.namesVersion()) {
+            type =
+                    switch (slot.type()) {
+                        case Slot.Known known -> known.type();
+                        case Slot.Named named -> runner.typeOf(named.name());
+                        case Slot.OfColumn of -> runner.typeOfColumn(of.relation(), of.column());
+                        case Slot.OfRow of -> runner.typeOfRow(of.relation());
+                    };
+            requireConcrete(slot, type.type());
+            types[slot.index()] = type;
+            typeVersions[slot.index()] = runner.namesVersion();
+        }
+        return type;
+    }
+
+    private static void requireConcrete(Slot slot, SqlType type) {
+        if (type.kind() == TypeKind.PSEUDO
+                || type.kind() == TypeKind.VOID
+                || type.kind() == TypeKind.UNKNOWN) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "variable \"" + slot.name() + "\" has pseudo-type " + type.format());
+        }
+    }
+}

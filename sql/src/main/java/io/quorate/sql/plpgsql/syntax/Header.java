@@ -1,0 +1,37 @@
+package io.quorate.sql.plpgsql.syntax;
+
+import io.quorate.sql.nested.BodyType;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeKind;
+import java.util.List;
+
+/// What a body needs to know of its routine.
+///
+/// @param name the label of its parameters
+/// @param result of one row if it returns a set; with output parameters, what they make up
+public record Header(
+        Kind kind, String name, List<Parameter> parameters, BodyType result, boolean returnsSet) {
+    public static final Header OF_BLOCK =
+            new Header(
+                    Kind.BLOCK, "inline_code_block", List.of(), BodyType.of(SqlType.VOID), false);
+
+    public enum Kind {
+        FUNCTION,
+        PROCEDURE,
+        /// Of DO.
+        BLOCK,
+        /// Its result is a row of the table.
+        TRIGGER
+    }
+
+    /// @param name empty if it has none
+    public record Parameter(String name, BodyType type, boolean isInput, boolean isOutput) {}
+
+    public boolean hasOutputs() {
+        return parameters.stream().anyMatch(Parameter::isOutput);
+    }
+
+    public boolean returnsVoid() {
+        return kind != Kind.TRIGGER && result.type().kind() == TypeKind.VOID;
+    }
+}
