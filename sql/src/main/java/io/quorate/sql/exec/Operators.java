@@ -14,6 +14,7 @@ import io.quorate.sql.exec.dml.MergeOperator;
 import io.quorate.sql.exec.dml.NumberingOperator;
 import io.quorate.sql.exec.dml.UpdateOperator;
 import io.quorate.sql.exec.dml.UpsertOperator;
+import io.quorate.sql.exec.join.BatchedJoinOperator;
 import io.quorate.sql.exec.join.HashJoinOperator;
 import io.quorate.sql.exec.join.LateralJoinOperator;
 import io.quorate.sql.exec.join.LookupJoinOperator;
@@ -93,6 +94,8 @@ final class Operators implements OperatorFactory {
             case PlanNode.HashJoin join -> new HashJoinOperator(join, frame);
             case PlanNode.NestedLoop join -> new NestedLoopOperator(join, frame);
             case PlanNode.LookupJoin join -> new LookupJoinOperator(join, frame);
+            case PlanNode.BatchedJoin join -> new BatchedJoinOperator(join, frame);
+            case PlanNode.BatchKeys _ -> new BatchedJoinOperator.KeysOperator(frame);
             case PlanNode.LateralJoin join -> new LateralJoinOperator(join, frame);
             case PlanNode.Aggregate aggregate ->
                     new AggregateOperator(create(aggregate.input(), frame), aggregate, frame);

@@ -134,6 +134,34 @@ public sealed interface PlanNode {
         }
     }
 
+    /// A join whose right side runs once for each batch of left rows, and returns only the matches of their keys.
+    /// INNER, LEFT, SEMI or ANTI. It keeps the order of the left side.
+    ///
+    /// @param right reads the keys as [BatchKeys], and has no side effects
+    /// @param leftKeys and `rightKeys` as in [HashJoin]
+    /// @param residual over both rows; null for none
+    record BatchedJoin(
+            JoinKind kind,
+            PlanNode left,
+            PlanNode right,
+            List<Scalar> leftKeys,
+            List<Scalar> rightKeys,
+            List<SqlType> keyTypes,
+            @Nullable Scalar residual,
+            int rightWidth,
+            double rows)
+            implements PlanNode {
+        public static final int BATCH_ROWS_MAX = 4_096;
+
+        @Override
+        public List<PlanNode> inputs() {
+            return List.of(left, right);
+        }
+    }
+
+    /// The distinct keys without NULLs of the running batch of the nearest [BatchedJoin] that has it on its right side.
+    record BatchKeys(int width, double rows) implements Leaf {}
+
     /// A join whose right side runs once per left row.
     record LateralJoin(
             JoinKind kind,

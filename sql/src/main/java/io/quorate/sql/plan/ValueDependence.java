@@ -43,7 +43,10 @@ final class ValueDependence {
                     case PlanNode.LookupJoin join ->
                             in(join.table().table(), conditions(join.filter()))
                                     || isLimited(join.input());
-                    case PlanNode.HashJoin _, PlanNode.NestedLoop _, PlanNode.LateralJoin _ ->
+                    case PlanNode.HashJoin _,
+                            PlanNode.NestedLoop _,
+                            PlanNode.BatchedJoin _,
+                            PlanNode.LateralJoin _ ->
                             node.inputs().stream().anyMatch(ValueDependence::isLimited);
                     // A smaller limit might be served from an index, with lookups.
                     case PlanNode.TopRows top ->
@@ -97,7 +100,8 @@ final class ValueDependence {
     private static boolean isJoin(PlanNode node, boolean lookups) {
         return switch (node) {
             case PlanNode.HashJoin _, PlanNode.NestedLoop _ -> true;
-            case PlanNode.LookupJoin join -> lookups || isJoin(join.input(), false);
+            case PlanNode.LookupJoin _, PlanNode.BatchedJoin _ ->
+                    lookups || isJoin(node.inputs().getFirst(), false);
             case PlanNode.Project _,
                     PlanNode.Filter _,
                     PlanNode.Staged _,

@@ -35,10 +35,14 @@ public final class Queries {
         return new Queries(new Chance(seed, number)).whole();
     }
 
-    /// As [#query], but every third is one of [JoinQueries], and every sixth one of [OrderQueries].
+    /// As [#query], but every third is one of [JoinQueries], every sixth one of [OrderQueries], and every twelfth
+    /// one of [JoinTreeQueries].
     public static Query mixed(long seed, long number) {
         if (number % 6 == 1) {
             return OrderQueries.query(seed, number);
+        }
+        if (number % 12 == 4) {
+            return JoinTreeQueries.query(seed, number);
         }
         return number % 3 == 2 ? JoinQueries.query(seed, number) : query(seed, number);
     }

@@ -88,6 +88,9 @@ public final class PlanCompiler {
             case PlanNode.NestedLoop join -> scalar(join.condition());
             case PlanNode.LookupJoin join ->
                     access(join.access(), join.filter()).scalar(join.residual());
+            case PlanNode.BatchedJoin join ->
+                    scalars(join.leftKeys()).scalars(join.rightKeys()).scalar(join.residual());
+            case PlanNode.BatchKeys _ -> {}
             case PlanNode.LateralJoin join -> scalars(join.arguments()).scalar(join.condition());
             case PlanNode.Aggregate aggregate -> aggregate(aggregate);
             case PlanNode.StreamAggregate stream -> aggregate(stream.aggregate());

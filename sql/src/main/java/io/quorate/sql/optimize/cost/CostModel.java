@@ -62,11 +62,18 @@ public final class CostModel {
     public static Cost lookupJoin(AccessPath path, Cost scan, double outerRows) {
         if (!path.isPoint()) {
             // Batches share the round trips that fetch rows.
-            return new Cost(scan.rows(), 0, 1, scan.bytes()).multiplyBy(outerRows);
+            return new Cost(scan.rows(), 0, 1, scan.bytes())
+                    .multiplyBy(outerRows)
+                    .plus(new Cost(0, 0, scan.roundTrips() - 1, 0));
         }
         return new Cost(scan.rows() + PROBE_ROWS * path.seeks(), 0, 0, scan.bytes())
                 .multiplyBy(outerRows)
                 .plus(new Cost(0, 0, scan.roundTrips(), 0));
+    }
+
+    /// Hashes the keys of the outer rows, and the inner rows that they find.
+    public static Cost batchedJoin(double outerRows, double innerRows) {
+        return hashing(outerRows).plus(hashJoin(outerRows, innerRows));
     }
 
     public static Cost hashJoin(double probeRows, double buildRows) {

@@ -4,7 +4,9 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.algebra.Rel.JoinKind;
 import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.rel.LogicalKeys;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;
@@ -16,7 +18,7 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
 
 /// Estimates how many rows a logical node returns.
-final class RowCounts {
+public final class RowCounts {
     private static final double ROWS_PER_SET = 10;
 
     /// A query that asks for rows without a match expects some.
@@ -35,10 +37,16 @@ final class RowCounts {
         double rows =
                 switch (node) {
                     case LogicalScan scan -> scan(scan);
+                    case LogicalKeys keys -> keys.rows();
                     case MultiJoin join -> multiJoin(join);
                     case Sort sort -> Nodes.spec(sort).outputRows(input(sort, 0));
                     default -> operator(node, Nodes.requireOperator(node));
                 };
+        return bounded(rows);
+    }
+
+    /// At least 1, and finite.
+    public static double bounded(double rows) {
         return rows >= 1 ? Math.min(rows, ROWS_MAX) : 1;
     }
 
@@ -95,16 +103,19 @@ final class RowCounts {
     }
 
     private double join(RelNode node, Rel.Join join) {
-        double left = input(node, 0);
-        double right = input(node, 1);
-        double pairs =
-                left
-                        * right
-                        * Selectivities.ofJoin(
-                                node, join.kind(), Exprs.conjuncts(join.condition()));
+        return ofJoin(
+                join.kind(),
+                input(node, 0),
+                input(node, 1),
+                Selectivities.ofJoin(node, join.kind(), Exprs.conjuncts(join.condition())));
+    }
+
+    /// @param selectivity the fraction of row pairs that match
+    public static double ofJoin(JoinKind kind, double left, double right, double selectivity) {
+        double pairs = left * right * selectivity;
         // The fraction of left rows with a match, if pairs are spread over them at random.
         double matched = -Math.expm1(-Math.max(1, pairs) / left);
-        return switch (join.kind()) {
+        return switch (kind) {
             case INNER -> pairs;
             case LEFT -> Math.max(pairs, left);
             case RIGHT -> Math.max(pairs, right);

@@ -38,7 +38,7 @@ public final class Selectivities {
     }
 
     /// The fraction of row pairs that satisfy conjuncts of a join.
-    static double ofJoin(RelNode join, JoinKind kind, List<Expr> conjuncts) {
+    public static double ofJoin(RelNode join, JoinKind kind, List<Expr> conjuncts) {
         Expr condition =
                 Exprs.and(conjuncts.stream().filter(each -> !isImplied(join, each)).toList());
         Selectivity.Columns columns = ofInputs(join);
@@ -49,7 +49,7 @@ public final class Selectivities {
 
     /// The selectivity between each set of inputs that conjuncts connect. Conjuncts between the same inputs
     /// are estimated together, because they often form one key.
-    public static Map<BitSet, Double> ofEdges(MultiJoin join) {
+    static Map<BitSet, Double> ofEdges(MultiJoin join) {
         Map<BitSet, List<Expr>> edges = new LinkedHashMap<>();
         for (Expr conjunct : join.conjuncts()) {
             edges.computeIfAbsent(join.inputsOf(conjunct), _ -> new ArrayList<>()).add(conjunct);

@@ -22,8 +22,8 @@ public enum PlannerRule {
     TRANSITIVE_PREDICATES,
     /// Left joins on a unique key are removed if nothing reads their right side.
     REMOVE_JOINS,
-    /// Semi-joins and anti-joins move below inner joins.
-    MOVE_SEMI_JOINS,
+    /// Outer joins, semi-joins and anti-joins are ordered together with inner joins.
+    MOVE_OUTER_JOINS,
     /// Lateral subqueries that only filter and project become joins.
     DECORRELATE_LATERALS,
     /// Either side of a join may be the one that is hashed or looked up.
@@ -44,6 +44,8 @@ public enum PlannerRule {
     HASH_JOIN,
     /// The right rows of a join are looked up by an index.
     LOOKUP_JOIN,
+    /// Join keys pass into joins, groupings and unions, and are looked up in their tables.
+    BATCHED_JOIN,
     /// Tables are read by an index.
     INDEX_ACCESS,
     /// ORDER BY, min and max use the order of an index.

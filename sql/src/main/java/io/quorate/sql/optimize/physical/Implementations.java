@@ -3,8 +3,10 @@ package io.quorate.sql.optimize.physical;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.optimize.distribute.RegionPushdown;
+import io.quorate.sql.optimize.join.InputCosts;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.AccessPath;
+import io.quorate.sql.optimize.rel.LogicalKeys;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;
@@ -23,16 +25,23 @@ public final class Implementations {
     private final Set<PlannerRule> rules;
     private final RegionPushdown pushdown;
     private final boolean mayNeedOrder;
+    private final Lookups lookups;
 
     /// @param query the whole logical plan
     public Implementations(Set<PlannerRule> rules, RegionPushdown pushdown, RelNode query) {
         this.rules = rules;
         this.pushdown = pushdown;
         this.mayNeedOrder = mayNeedOrder(query);
+        this.lookups = new Lookups(rules, this::scans);
+    }
+
+    public InputCosts inputCosts() {
+        return lookups;
     }
 
     /// Whether some operator of the tree could ask its input for an order.
-    private static boolean mayNeedOrder(RelNode node) {
+    private static boolean mayNeedOrder(RelNode input) {
+        RelNode node = Nodes.logical(input);
         boolean indifferent =
                 node instanceof LogicalScan
                         || node instanceof Filter
@@ -41,10 +50,13 @@ public final class Implementations {
         return !indifferent || node.getInputs().stream().anyMatch(Implementations::mayNeedOrder);
     }
 
-    /// @param node no [MultiJoin]
+    /// @param node no [JoinBlock]
     public List<PhysicalOperator> of(RelNode node) {
         if (node instanceof LogicalScan scan) {
             return scans(scan);
+        }
+        if (node instanceof LogicalKeys keys) {
+            return List.of(new SubtreeLookup.KeyScan(keys));
         }
         if (node instanceof Sort sort) {
             return sorts(sort, Nodes.spec(sort));
@@ -154,12 +166,10 @@ public final class Implementations {
         }
         for (JoinSides sides : orientations) {
             operators.add(HashJoin.of(sides, uses(PlannerRule.HASH_JOIN)));
-            if (uses(PlannerRule.LOOKUP_JOIN)) {
-                operators.addAll(LookupJoin.all(sides));
-            }
+            operators.addAll(LookupJoin.all(sides, lookups));
         }
-        if (uses(PlannerRule.LOOKUP_JOIN) && uses(PlannerRule.COMMUTE_SEMI_JOINS)) {
-            operators.addAll(SemiJoinLookup.all(written));
+        if (uses(PlannerRule.COMMUTE_SEMI_JOINS)) {
+            operators.addAll(SemiJoinLookup.all(written, lookups));
         }
         return operators;
     }

@@ -25,7 +25,8 @@ import org.apache.calcite.rel.RelNode;
 /// An access path to a table whose key operands come from an outer row.
 ///
 /// @param path over the outer row followed by the table's
-record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path) {
+/// @param once the cost of the path for one outer row
+record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path, Cost once) implements Lookup {
     /// The paths that use at least one join conjunct.
     ///
     /// @param conjuncts over the outer row followed by the table's
@@ -48,26 +49,41 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path) {
                         expr -> !Exprs.isVolatile(expr) && Exprs.slots(expr).length() <= outerWidth)
                 .stream()
                 .filter(path -> !Collections.disjoint(path.conditions(), joining))
-                .map(path -> new IndexLookup(scan, outerWidth, path))
+                .map(path -> of(scan, outerWidth, path))
                 .toList();
     }
 
-    Cost cost(double outerRows) {
-        double entries = IndexScan.entries(scan, path, outerWidth);
+    private static IndexLookup of(LogicalScan scan, int outerWidth, AccessPath path) {
         Cost once =
                 CostModel.indexScan(
                         scan.read().requireTable(),
                         path,
-                        read().isCoveredBy(path, List.of()),
-                        entries);
+                        read(scan, outerWidth, path).isCoveredBy(path, List.of()),
+                        IndexScan.entries(scan, path, outerWidth));
+        return new IndexLookup(scan, outerWidth, path, once);
+    }
+
+    @Override
+    public List<RelNode> inputs(double outerRows) {
+        return List.of();
+    }
+
+    @Override
+    public Cost cost(double outerRows) {
         return CostModel.lookupJoin(path, once, outerRows);
     }
 
-    /// @param outerColumns where the outer row's columns are in the rows of `outer`
-    PlanNode build(
+    @Override
+    public Cost estimate(double outerRows) {
+        return cost(outerRows);
+    }
+
+    @Override
+    public PlanNode build(
             JoinKind kind,
             PlanNode outer,
             List<Expr> outerColumns,
+            List<PlanOutput> inputs,
             double rows,
             PlanBuilder builder) {
         List<Expr> both = new ArrayList<>(outerColumns);
@@ -89,7 +105,7 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path) {
                 outer,
                 table.withKey()
                         ? new TableRows(scan.read().requireTable())
-                        : read().rows(List.of()),
+                        : read(scan, outerWidth, path).rows(List.of()),
                 table.alias(),
                 table.withKey(),
                 access.withConditions(access.conditions().stream().map(placed).toList()),
@@ -99,7 +115,7 @@ record IndexLookup(LogicalScan scan, int outerWidth, AccessPath path) {
     }
 
     /// With the columns that the remaining conjuncts read.
-    private TableRead read() {
+    private static TableRead read(LogicalScan scan, int outerWidth, AccessPath path) {
         BitSet rest = Slots.of(path.rest()).get(outerWidth, outerWidth + Nodes.width(scan));
         return scan.read().withColumns(Slots.union(scan.read().columns(), rest));
     }

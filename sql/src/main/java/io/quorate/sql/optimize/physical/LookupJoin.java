@@ -7,16 +7,17 @@ import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.plan.PlanNode;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the matches of each outer row in an index. It keeps the order of the outer side.
-record LookupJoin(JoinSides sides, IndexLookup lookup) implements PhysicalOperator {
-    static List<LookupJoin> all(JoinSides sides) {
+/// Looks up the matches of each outer row in an index or a subtree. It keeps the order of the outer side.
+record LookupJoin(JoinSides sides, Lookup lookup) implements PhysicalOperator {
+    static List<LookupJoin> all(JoinSides sides, Lookups lookups) {
         if (sides.kind() == JoinKind.RIGHT || sides.kind() == JoinKind.FULL) {
             return List.of();
         }
-        return IndexLookup.all(sides.inner(), sides.outerWidth(), sides.conjuncts()).stream()
+        return lookups.into(sides.inner(), sides.outerWidth(), sides.conjuncts()).stream()
                 .map(lookup -> new LookupJoin(sides, lookup))
                 .toList();
     }
@@ -27,14 +28,29 @@ record LookupJoin(JoinSides sides, IndexLookup lookup) implements PhysicalOperat
     }
 
     @Override
+    public List<RelNode> inputs(Requirement required) {
+        return Stream.concat(inputs().stream(), lookup.inputs(outerRows(required)).stream())
+                .toList();
+    }
+
+    @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
         Requirement outer = sides.ofOuter(required);
-        return outer == null ? null : List.of(outer);
+        if (outer == null) {
+            return null;
+        }
+        return lookup.inputs(outerRows(required)).isEmpty()
+                ? List.of(outer)
+                : List.of(outer, Requirement.NONE);
     }
 
     @Override
     public Cost cost(Requirement required) {
-        return lookup.cost(Metadata.rows(sides.outer()) * required.fraction());
+        return lookup.cost(outerRows(required));
+    }
+
+    private double outerRows(Requirement required) {
+        return Metadata.rows(sides.outer()) * required.fraction();
     }
 
     @Override
@@ -46,6 +62,7 @@ record LookupJoin(JoinSides sides, IndexLookup lookup) implements PhysicalOperat
                         sides.kind(),
                         builder.asIs(outer),
                         outerColumns,
+                        inputs.subList(1, inputs.size()),
                         Metadata.rows(sides.node()),
                         builder);
         return sides.output(plan, outerColumns, Nodes.columns(sides.inner(), sides.outerWidth()));

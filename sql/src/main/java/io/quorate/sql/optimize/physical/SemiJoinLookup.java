@@ -11,18 +11,18 @@ import io.quorate.sql.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.jspecify.annotations.Nullable;
 
-/// A semi-join driven from its subquery: the subquery's distinct keys are looked up in the outer table.
+/// A semi-join driven from its subquery: the subquery's distinct keys are looked up in the outer side.
 ///
 /// @param keys over the subquery's row
-/// @param lookup over the keys followed by the table's row
-record SemiJoinLookup(JoinSides sides, List<Expr> keys, IndexLookup lookup)
-        implements PhysicalOperator {
-    /// Every conjunct must be an equality within one type family, so that no row of the table matches two
+/// @param lookup over the keys followed by the outer side's row
+record SemiJoinLookup(JoinSides sides, List<Expr> keys, Lookup lookup) implements PhysicalOperator {
+    /// Every conjunct must be an equality within one type family, so that no outer row matches two
     /// distinct keys.
-    static List<SemiJoinLookup> all(JoinSides sides) {
+    static List<SemiJoinLookup> all(JoinSides sides, Lookups lookups) {
         if (sides.kind() != JoinKind.SEMI) {
             return List.of();
         }
@@ -42,7 +42,7 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, IndexLookup lookup)
             equalities.add(conjunct.withChildren(outerFirst ? operands : operands.reversed()));
             keys.add(Exprs.shift(key.inner(), -sides.outerWidth()));
         }
-        return IndexLookup.all(sides.outer(), keyCount, equalities).stream()
+        return lookups.into(sides.outer(), keyCount, equalities).stream()
                 .map(lookup -> new SemiJoinLookup(sides, keys, lookup))
                 .toList();
     }
@@ -53,14 +53,27 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, IndexLookup lookup)
     }
 
     @Override
+    public List<RelNode> inputs(Requirement required) {
+        return Stream.concat(inputs().stream(), lookup.inputs(keyRows(required)).stream()).toList();
+    }
+
+    @Override
     public @Nullable List<Requirement> requirements(Requirement required) {
-        return required.isOrdered() ? null : List.of(required);
+        if (required.isOrdered()) {
+            return null;
+        }
+        return lookup.inputs(keyRows(required)).isEmpty()
+                ? List.of(required)
+                : List.of(required, Requirement.NONE);
     }
 
     @Override
     public Cost cost(Requirement required) {
-        double rows = Metadata.rows(sides.inner()) * required.fraction();
-        return CostModel.hashing(rows).plus(lookup.cost(rows));
+        return CostModel.hashing(keyRows(required)).plus(lookup.cost(keyRows(required)));
+    }
+
+    private double keyRows(Requirement required) {
+        return Metadata.rows(sides.inner()) * required.fraction();
     }
 
     @Override
@@ -79,7 +92,12 @@ record SemiJoinLookup(JoinSides sides, List<Expr> keys, IndexLookup lookup)
                         rows.rows());
         PlanNode joined =
                 lookup.build(
-                        JoinKind.INNER, distinct, keyColumns, Metadata.rows(sides.node()), builder);
+                        JoinKind.INNER,
+                        distinct,
+                        keyColumns,
+                        inputs.subList(1, inputs.size()),
+                        Metadata.rows(sides.node()),
+                        builder);
         return PlanOutput.of(
                 new PlanNode.Project(
                         joined,

@@ -15,7 +15,7 @@ import org.apache.calcite.rel.type.RelDataType;
 /// inputs, in order.
 public final class MultiJoin extends QuorateRel {
     private final List<Expr> conjuncts;
-    private final int orderedInput;
+
     private final int[] firstSlots;
     private final int[] inputOfSlot;
 
@@ -24,18 +24,17 @@ public final class MultiJoin extends QuorateRel {
         List<SqlType> types = new ArrayList<>();
         inputs.forEach(input -> types.addAll(Nodes.types(input)));
         RelDataType rowType = RexTranslator.of(inputs.getFirst()).types().rowOf(types);
-        return new MultiJoin(inputs, conjuncts, -1, rowType);
+        return new MultiJoin(inputs, conjuncts, rowType);
     }
 
-    private MultiJoin(
-            List<RelNode> inputs, List<Expr> conjuncts, int orderedInput, RelDataType rowType) {
+    private MultiJoin(List<RelNode> inputs, List<Expr> conjuncts, RelDataType rowType) {
         super(
                 inputs.getFirst().getCluster(),
                 inputs.getFirst().getCluster().traitSet(),
                 inputs,
                 rowType);
         this.conjuncts = List.copyOf(conjuncts);
-        this.orderedInput = orderedInput;
+
         this.firstSlots = new int[inputs.size()];
         this.inputOfSlot = new int[rowType.getFieldCount()];
         int slot = 0;
@@ -48,11 +47,6 @@ public final class MultiJoin extends QuorateRel {
 
     public List<Expr> conjuncts() {
         return conjuncts;
-    }
-
-    /// The input that has the first key of a sort above the join; -1 if there is none.
-    public int orderedInput() {
-        return orderedInput;
     }
 
     public int firstSlot(int input) {
@@ -72,11 +66,7 @@ public final class MultiJoin extends QuorateRel {
 
     /// @param inputs with the same columns as the present ones
     public MultiJoin with(List<RelNode> inputs, List<Expr> newConjuncts) {
-        return new MultiJoin(inputs, newConjuncts, orderedInput, getRowType());
-    }
-
-    public MultiJoin withOrderedInput(int input) {
-        return new MultiJoin(getInputs(), conjuncts, input, getRowType());
+        return new MultiJoin(inputs, newConjuncts, getRowType());
     }
 
     @Override

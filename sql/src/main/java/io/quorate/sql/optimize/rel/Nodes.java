@@ -11,6 +11,7 @@ import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepRelVertex;
 import org.apache.calcite.plan.volcano.RelSubset;
@@ -37,13 +38,22 @@ import org.jspecify.annotations.Nullable;
 public final class Nodes {
     private Nodes() {}
 
-    /// The node that a Hep vertex or a Volcano subset stands for.
+    /// The node that a Hep vertex, a Volcano subset or a [JoinBlock] stands for.
     public static RelNode logical(RelNode node) {
         return switch (node) {
             case HepRelVertex vertex -> vertex.getCurrentRel();
-            case RelSubset subset -> Check.present(subset.getOriginal(), "a set has a node");
+            case RelSubset subset ->
+                    logical(Check.present(subset.getOriginal(), "a set has a node"));
+            case JoinBlock block -> block.written();
             default -> node;
         };
+    }
+
+    /// Whether the logical node or one below it is such.
+    public static boolean any(RelNode node, Predicate<RelNode> test) {
+        RelNode logical = logical(node);
+        return test.test(logical)
+                || logical.getInputs().stream().anyMatch(input -> any(input, test));
     }
 
     public static int width(RelNode node) {
@@ -197,6 +207,7 @@ public final class Nodes {
                             set.all,
                             placeholder(set.getInput(0)),
                             placeholder(set.getInput(1)));
+            case LogicalKeys keys -> placeholder(keys);
             case Values values -> {
                 Check.that(values.getTuples().isEmpty(), "Calcite makes no rows of its own");
                 yield new Rel.Values(List.copyOf(types(values)), List.of());

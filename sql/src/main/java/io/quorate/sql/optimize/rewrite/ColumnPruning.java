@@ -11,9 +11,11 @@ import io.quorate.sql.optimize.metadata.Equality;
 import io.quorate.sql.optimize.metadata.Metadata;
 import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.range.Slots;
+import io.quorate.sql.optimize.rel.JoinBlock;
 import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.MultiJoin;
 import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.optimize.rel.SideEffects;
 import io.quorate.sql.optimize.rel.SortSpec;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -23,6 +25,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
+import org.apache.calcite.rel.logical.LogicalFilter;
+import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.util.ImmutableBitSet;
 
@@ -31,7 +35,7 @@ import org.apache.calcite.util.ImmutableBitSet;
 /// - gives each scan its filter and its columns;
 /// - replaces unread expressions and aggregates by NULL, so that rows keep their layout;
 /// - removes left joins that can neither add rows nor supply a column that is read;
-/// - marks in each inner join the input whose order a sort above could use.
+/// - makes each join a [JoinBlock], which knows the column whose order a sort above could use.
 final class ColumnPruning {
     private static final int NO_ORDER = -1;
 
@@ -79,10 +83,14 @@ final class ColumnPruning {
 
     private RelNode filter(RelNode node, Rel.Filter filter, BitSet wanted, int orderSlot) {
         RelNode input = prune(node.getInput(0), alsoRead(filter, wanted), orderSlot);
-        return input instanceof LogicalScan scan
-                ? scan.with(
-                        scan.read().and(Exprs.conjuncts(filter.condition())).withColumns(wanted))
-                : node.copy(node.getTraitSet(), List.of(input));
+        if (input instanceof LogicalScan scan) {
+            return scan.with(
+                    scan.read().and(Exprs.conjuncts(filter.condition())).withColumns(wanted));
+        }
+        RelNode filtered = node.copy(node.getTraitSet(), List.of(input));
+        return input instanceof JoinBlock && filtered instanceof LogicalFilter
+                ? new JoinBlock(filtered, orderSlot)
+                : filtered;
     }
 
     private RelNode project(RelNode node, Rel.Project project, BitSet wanted, int orderSlot) {
@@ -131,7 +139,7 @@ final class ColumnPruning {
                             read.get(first, first + Nodes.width(input)),
                             inputs.size() == ordered ? orderSlot - first : NO_ORDER));
         }
-        return join.with(inputs, join.conjuncts()).withOrderedInput(ordered);
+        return new JoinBlock(join.with(inputs, join.conjuncts()), orderSlot);
     }
 
     private RelNode join(RelNode node, Rel.Join join, BitSet wanted, int orderSlot) {
@@ -145,11 +153,16 @@ final class ColumnPruning {
             return Nodes.project(prune(left, wanted, leftOrder), columns);
         }
         BitSet read = alsoRead(join, wanted);
-        return node.copy(
-                node.getTraitSet(),
-                List.of(
-                        prune(left, read.get(0, width), leftOrder),
-                        prune(right, read.get(width, width + Nodes.width(right)), NO_ORDER)));
+        RelNode pruned =
+                node.copy(
+                        node.getTraitSet(),
+                        List.of(
+                                prune(left, read.get(0, width), leftOrder),
+                                prune(
+                                        right,
+                                        read.get(width, width + Nodes.width(right)),
+                                        NO_ORDER)));
+        return pruned instanceof LogicalJoin ? new JoinBlock(pruned, orderSlot) : pruned;
     }
 
     /// Whether it is a left join that finds at most one match for each row.

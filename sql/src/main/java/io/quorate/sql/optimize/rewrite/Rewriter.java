@@ -68,9 +68,8 @@ public final class Rewriter {
                         when(PlannerRule.MERGE_PROJECTIONS, core(CoreRules.PROJECT_MERGE)),
                         when(PlannerRule.REMOVE_PROJECTIONS, core(CoreRules.PROJECT_REMOVE)),
                         when(PlannerRule.PULL_UP_PROJECTIONS, new ProjectPullUpRule()));
-        List<RelOptRule> semiJoinMoves =
-                when(PlannerRule.MOVE_SEMI_JOINS, new SemiJoinPushdownRule());
-        this.untilInference = program(List.of(subqueryRemoval, pushdown, semiJoinMoves));
+
+        this.untilInference = program(List.of(subqueryRemoval, pushdown));
         this.afterInference = program(List.of(pushdown));
     }
 

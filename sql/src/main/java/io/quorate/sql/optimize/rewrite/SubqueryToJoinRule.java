@@ -5,7 +5,9 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Expr.Subquery;
 import io.quorate.sql.algebra.Expr.SubqueryKind;
 import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel;
 import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.algebra.Rels;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.optimize.normalize.ConstantFolding;
 import io.quorate.sql.optimize.normalize.EmptyJoins;
@@ -13,6 +15,7 @@ import io.quorate.sql.optimize.rel.LogicalScan;
 import io.quorate.sql.optimize.rel.NodeRule;
 import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.value.Datums;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.RelNode;
@@ -34,11 +37,12 @@ final class SubqueryToJoinRule extends NodeRule<LogicalFilter> {
         RelNode input = filter.getInput();
         List<Expr> kept = new ArrayList<>();
         boolean changed = false;
-        for (Expr conjunct : Nodes.conjuncts(filter)) {
+        for (Expr written : Nodes.conjuncts(filter)) {
+            Expr conjunct = asKeyLookup(Nodes.logical(filter.getInput()), written);
             RelNode joined = Nodes.width(input) == 0 ? null : join(input, conjunct);
             if (joined == null) {
-                kept.add(asKeyLookup(Nodes.logical(filter.getInput()), conjunct));
-                changed |= kept.getLast() != conjunct;
+                kept.add(conjunct);
+                changed |= conjunct != written;
             } else {
                 input = joined;
                 changed = true;
@@ -54,7 +58,10 @@ final class SubqueryToJoinRule extends NodeRule<LogicalFilter> {
             return null;
         }
         Decorrelation.Parts parts =
-                decorrelation.split(subquery.query(), subquery.arguments(), Nodes.width(input));
+                decorrelation.split(
+                        subquery.initPlan() == 0 ? subquery.query() : runningOnce(subquery),
+                        subquery.arguments(),
+                        Nodes.width(input));
         if (parts == null) {
             return null;
         }
@@ -87,11 +94,34 @@ final class SubqueryToJoinRule extends NodeRule<LogicalFilter> {
                                             .allMatch(each -> each.isOperator("="));
                     case SCALAR, ALL, ARRAY -> false;
                 }
-                && !Exprs.hasSideEffects(subquery);
+                && (!Exprs.hasSideEffects(subquery) || canRunOnce(subquery));
     }
 
-    /// `key IN (SELECT … LIMIT n FOR UPDATE)` cannot become a join, which might run the query again or in part.
-    /// As `key = ANY (ARRAY(SELECT …))` it runs once and the rows are found by their primary key.
+    private static boolean canRunOnce(Subquery in) {
+        return in.initPlan() != 0
+                && in.left().stream().noneMatch(Exprs::hasSideEffects)
+                && in.comparisons().stream()
+                        .allMatch(each ->
+                                Datums.commonHashType(
+                                                each.argumentTypes().getFirst(),
+                                                each.argumentTypes().getLast())
+                                        != null)
+                && Rels.outerTables(in.query()).isEmpty();
+    }
+
+    /// A query with side effects as a relation that a join may read again or in part. As a WITH query it runs once for
+    /// the statement, and the grouping reads it to its end.
+    private static Rel runningOnce(Subquery in) {
+        // The ids of the statement's own WITH queries are not negative.
+        Rel.CommonTable table = new Rel.CommonTable(-in.initPlan(), "subquery", in.query());
+        List<Expr> columns = new ArrayList<>();
+        in.query().types().forEach(type -> columns.add(new Expr.ColumnRef(columns.size(), type)));
+        Rel rows = new Rel.CommonScan(table.id(), table.name(), in.query().types());
+        return new Rel.With(List.of(table), new Rel.Aggregate(rows, columns, List.of()));
+    }
+
+    /// `key IN (SELECT … LIMIT n FOR UPDATE)` as `key = ANY (ARRAY(SELECT …))`. Unlike a join it always finds the rows by
+    /// their primary key, also in a queue that was empty at ANALYZE.
     private static Expr asKeyLookup(RelNode input, Expr conjunct) {
         if (!(conjunct instanceof Subquery in)
                 || in.kind() != SubqueryKind.ANY

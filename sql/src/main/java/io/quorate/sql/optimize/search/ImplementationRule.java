@@ -4,7 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.optimize.physical.Implementations;
 import io.quorate.sql.optimize.physical.PhysicalOperator;
 import io.quorate.sql.optimize.physical.Requirement;
-import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.rel.JoinBlock;
 import io.quorate.sql.optimize.rel.NodeRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ final class ImplementationRule extends NodeRule<RelNode> {
     @Override
     public boolean matches(RelOptRuleCall call) {
         RelNode node = call.rel(0);
-        return !(node instanceof MultiJoin || node instanceof RelSubset);
+        return !(node instanceof JoinBlock || node instanceof RelSubset);
     }
 
     @Override

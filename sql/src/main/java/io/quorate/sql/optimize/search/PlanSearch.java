@@ -9,7 +9,7 @@ import io.quorate.sql.optimize.option.PlannerRule;
 import io.quorate.sql.optimize.physical.Implementations;
 import io.quorate.sql.optimize.physical.PlanBuilder;
 import io.quorate.sql.optimize.physical.Requirement;
-import io.quorate.sql.optimize.rel.MultiJoin;
+import io.quorate.sql.optimize.rel.Nodes;
 import io.quorate.sql.optimize.rel.ToCalcite;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +18,7 @@ import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptCost;
 import org.apache.calcite.plan.volcano.VolcanoPlanner;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Sort;
 
 /// Finds the cheapest physical plan of one query.
 public final class PlanSearch {
@@ -41,11 +42,16 @@ public final class PlanSearch {
     }
 
     public CostedPlan cheapest(RelNode logical, boolean firstRowOnly, PlanBuilder builder) {
-        if (hasMultiJoin(logical)) {
-            planner.addRule(new JoinOrderRule(rules.contains(PlannerRule.REORDER_JOINS)));
+        Implementations implementations = new Implementations(rules, builder.pushdown(), logical);
+        if (Nodes.any(logical, node -> node.getInputs().size() > 1)) {
+            boolean mayStopEarly =
+                    firstRowOnly
+                            || Nodes.any(
+                                    logical,
+                                    node -> node instanceof Sort sort && sort.fetch != null);
+            planner.addRule(new JoinOrderRule(rules, implementations.inputCosts(), mayStopEarly));
         }
-        planner.addRule(
-                new ImplementationRule(new Implementations(rules, builder.pushdown(), logical)));
+        planner.addRule(new ImplementationRule(implementations));
         Requirement required =
                 firstRowOnly
                         ? new Requirement(List.of(), 1 / Metadata.rows(logical))
@@ -57,11 +63,6 @@ public final class PlanSearch {
         return new CostedPlan(
                 builder.inOrder(PhysicalRel.build(chosen, builder)),
                 (Cost) Check.present(cost, "a chosen plan has a cost"));
-    }
-
-    private static boolean hasMultiJoin(RelNode node) {
-        return node instanceof MultiJoin
-                || node.getInputs().stream().anyMatch(PlanSearch::hasMultiJoin);
     }
 
     /// Branch-and-bound would save nothing here: each group has a handful of candidates, and their inputs are

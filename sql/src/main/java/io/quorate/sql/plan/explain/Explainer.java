@@ -97,7 +97,10 @@ final class Explainer {
                     project.expressions().forEach(each -> register(each, subplans));
             case PlanNode.Filter filter ->
                     filter(filter.condition(), names(filter.input()), subplans);
-            case PlanNode.HashJoin join -> hashJoin(join, subplans);
+            case PlanNode.HashJoin join -> {
+                line("Hash Cond", equalities(join, join.leftKeys(), join.rightKeys()));
+                text(join.residual(), "Join Filter", pairNames(join), subplans);
+            }
             case PlanNode.NestedLoop join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
             case PlanNode.LookupJoin join -> {
@@ -107,6 +110,10 @@ final class Explainer {
                 line("Index Cond", conditions(join.access(), both, subplans));
                 filter(join.filter(), inner, subplans);
                 text(join.residual(), "Join Filter", both, subplans);
+            }
+            case PlanNode.BatchedJoin join -> {
+                line("Batch Cond", equalities(join, join.leftKeys(), join.rightKeys()));
+                text(join.residual(), "Join Filter", pairNames(join), subplans);
             }
             case PlanNode.LateralJoin join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
@@ -179,21 +186,21 @@ final class Explainer {
         text(conflict.filter(), "Conflict Filter", names, subplans);
     }
 
-    private void hashJoin(PlanNode.HashJoin join, List<Subplan> subplans) {
-        List<String> left = names(join.left());
-        List<String> right = names(join.right());
+    /// The equalities of a join's keys.
+    private String equalities(PlanNode join, List<Scalar> leftKeys, List<Scalar> rightKeys) {
+        List<String> left = names(join.inputs().getFirst());
+        List<String> right = names(join.inputs().getLast());
         List<String> conditions = new ArrayList<>();
-        for (int i = 0; i < join.leftKeys().size(); i++) {
+        for (int i = 0; i < leftKeys.size(); i++) {
             conditions.add(
                     "("
-                            + ExprText.of(join.leftKeys().get(i).expr(), left, constants)
+                            + ExprText.of(leftKeys.get(i).expr(), left, constants)
                             + " = "
-                            + ExprText.of(join.rightKeys().get(i).expr(), right, constants)
+                            + ExprText.of(rightKeys.get(i).expr(), right, constants)
                             + ")");
         }
         String all = String.join(" AND ", conditions);
-        line("Hash Cond", conditions.size() > 1 ? "(" + all + ")" : all);
-        text(join.residual(), "Join Filter", pairNames(join), subplans);
+        return conditions.size() > 1 ? "(" + all + ")" : all;
     }
 
     private void filter(@Nullable Scalar condition, List<String> names, List<Subplan> subplans) {
@@ -300,6 +307,8 @@ final class Explainer {
                     texts(project.expressions(), names(project.input()));
             case PlanNode.HashJoin join -> joinNames(join.kind(), join);
             case PlanNode.NestedLoop join -> joinNames(join.kind(), join);
+            case PlanNode.BatchedJoin join -> joinNames(join.kind(), join);
+            case PlanNode.BatchKeys keys -> numbered("key", keys.width());
             case PlanNode.LateralJoin join -> joinNames(join.kind(), join);
             case PlanNode.LookupJoin join -> {
                 List<String> all = new ArrayList<>(names(join.input()));

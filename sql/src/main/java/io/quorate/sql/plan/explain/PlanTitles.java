@@ -38,6 +38,8 @@ final class PlanTitles {
                             + join.access().indexNames()
                             + " on "
                             + named(join.table().table().name(), join.alias());
+            case PlanNode.BatchedJoin join -> "Batched" + kind(join.kind()) + " Join";
+            case PlanNode.BatchKeys _ -> "Batch Keys";
             case PlanNode.LateralJoin join -> "Lateral" + kind(join.kind()) + " Join";
             case PlanNode.Aggregate aggregate -> {
                 List<List<Integer>> sets = aggregate.sets().sets();
@@ -95,6 +97,7 @@ final class PlanTitles {
             case PlanNode.FunctionScan scan -> all.put("Alias", scan.alias());
             case PlanNode.HashJoin join -> join(all, "Hash Join", join.kind());
             case PlanNode.NestedLoop join -> join(all, "Nested Loop", join.kind());
+            case PlanNode.BatchedJoin join -> join(all, "Batched Join", join.kind());
             case PlanNode.LateralJoin join -> join(all, "Nested Loop", join.kind());
             case PlanNode.LookupJoin join -> {
                 join(all, "Index Lookup Join", join.kind());

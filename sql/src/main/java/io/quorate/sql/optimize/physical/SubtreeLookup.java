@@ -1,0 +1,198 @@
+package io.quorate.sql.optimize.physical;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.Exprs;
+import io.quorate.sql.algebra.Rel.JoinKind;
+import io.quorate.sql.optimize.cost.Cost;
+import io.quorate.sql.optimize.cost.CostModel;
+import io.quorate.sql.optimize.join.KeyPushdown;
+import io.quorate.sql.optimize.metadata.Metadata;
+import io.quorate.sql.optimize.option.PlannerRule;
+import io.quorate.sql.optimize.rel.LogicalKeys;
+import io.quorate.sql.optimize.rel.Nodes;
+import io.quorate.sql.optimize.rel.SideEffects;
+import io.quorate.sql.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.DoubleFunction;
+import org.apache.calcite.rel.RelNode;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the inner side of a join once for each batch of outer rows, restricted to their keys by [KeyPushdown].
+final class SubtreeLookup implements Lookup {
+    /// The subtree is planned for all keys together, but what the keys do not restrict is repeated for each batch. So
+    /// it is considered only for a few batches.
+    private static final double KEYS_MAX = 4 * PlanNode.BatchedJoin.BATCH_ROWS_MAX;
+
+    private final RelNode inner;
+    private final int outerWidth;
+    private final List<HashJoin.Key> keys;
+    private final List<Expr> residual;
+    private final KeyPushdown pushdown;
+    private final Lookups lookups;
+
+    /// Over the keys followed by the inner row.
+    private final List<Expr> equalities = new ArrayList<>();
+
+    /// The cost of lookups into each table that the keys reach through an index.
+    private final List<DoubleFunction<Cost>> reached = new ArrayList<>();
+
+    /// By the number of outer rows; empty where restricting does not pay.
+    private final Map<Double, List<RelNode>> restricted = new HashMap<>();
+
+    private SubtreeLookup(
+            RelNode inner,
+            int outerWidth,
+            List<HashJoin.Key> keys,
+            List<Expr> residual,
+            Set<PlannerRule> rules,
+            Lookups lookups) {
+        this.inner = inner;
+        this.outerWidth = outerWidth;
+        this.keys = keys;
+        this.residual = residual;
+        this.pushdown = new KeyPushdown(keys.size(), rules);
+        this.lookups = lookups;
+    }
+
+    /// Null unless an equality with the outer row reaches an index of one of the subtree's tables.
+    ///
+    /// @param conjuncts over the outer row followed by the inner one
+    static @Nullable SubtreeLookup of(
+            RelNode inner,
+            int outerWidth,
+            List<Expr> conjuncts,
+            Set<PlannerRule> rules,
+            Lookups lookups) {
+        KeyPushdown single = new KeyPushdown(1, rules);
+        List<Expr> passing = new ArrayList<>();
+        List<HashJoin.Key> keys = new ArrayList<>();
+        List<Expr> residual = new ArrayList<>();
+        for (Expr conjunct : conjuncts) {
+            HashJoin.Key key =
+                    Exprs.containsSubquery(conjunct) ? null : HashJoin.key(conjunct, outerWidth);
+            if (key == null
+                    || single.targets(inner, List.of(overKeys(conjunct, key, 0, 1 - outerWidth)))
+                            .isEmpty()) {
+                residual.add(conjunct);
+            } else {
+                passing.add(conjunct);
+                keys.add(key);
+            }
+        }
+        if (keys.isEmpty()
+                || SideEffects.in(inner)
+                || residual.stream().anyMatch(Exprs::isVolatile)) {
+            return null;
+        }
+        SubtreeLookup lookup = new SubtreeLookup(inner, outerWidth, keys, residual, rules, lookups);
+        for (int i = 0; i < keys.size(); i++) {
+            lookup.equalities.add(
+                    overKeys(passing.get(i), keys.get(i), i, keys.size() - outerWidth));
+        }
+        for (KeyPushdown.Target target : lookup.pushdown.targets(inner, lookup.equalities)) {
+            DoubleFunction<Cost> cost =
+                    lookups.ofLookups(target.scan(), keys.size(), target.conjuncts());
+            if (cost != null) {
+                lookup.reached.add(cost);
+            }
+        }
+        return lookup.reached.isEmpty() ? null : lookup;
+    }
+
+    /// The conjunct with a column of the keys in place of its outer operand.
+    @SuppressWarnings("ReferenceEquality")
+    private static Expr overKeys(Expr conjunct, HashJoin.Key key, int keySlot, int innerShift) {
+        List<Expr> operands =
+                List.of(
+                        new Expr.ColumnRef(keySlot, key.outer().type()),
+                        Exprs.shift(key.inner(), innerShift));
+        return conjunct.withChildren(
+                conjunct.children().getFirst() == key.outer() ? operands : operands.reversed());
+    }
+
+    @Override
+    public List<RelNode> inputs(double outerRows) {
+        return restricted.computeIfAbsent(outerRows, this::restrict);
+    }
+
+    private List<RelNode> restrict(double outerRows) {
+        if (!estimate(outerRows).isLt(lookups.ofReading(inner)) || !lookups.tryRestrict()) {
+            return List.of();
+        }
+        LogicalKeys relation =
+                new LogicalKeys(
+                        inner, keys.stream().map(key -> key.outer().type()).toList(), outerRows);
+        return List.of(pushdown.restrict(inner, relation, equalities));
+    }
+
+    @Override
+    public Cost cost(double outerRows) {
+        List<RelNode> inputs = inputs(outerRows);
+        return inputs.isEmpty()
+                ? Cost.INFINITE
+                : CostModel.batchedJoin(outerRows, Metadata.rows(inputs.getFirst()));
+    }
+
+    /// Counts only the lookups that the keys start, so it is a lower bound.
+    @Override
+    public Cost estimate(double outerRows) {
+        Cost cost = CostModel.batchedJoin(outerRows, outerRows);
+        for (DoubleFunction<Cost> table : reached) {
+            cost = cost.plus(table.apply(outerRows));
+        }
+        return outerRows > KEYS_MAX ? Cost.INFINITE : cost;
+    }
+
+    @Override
+    public PlanNode build(
+            JoinKind kind,
+            PlanNode outer,
+            List<Expr> outerColumns,
+            List<PlanOutput> inputs,
+            double rows,
+            PlanBuilder builder) {
+        List<Expr> both = new ArrayList<>(outerColumns);
+        both.addAll(Nodes.columns(inner, outerWidth));
+        return new PlanNode.BatchedJoin(
+                kind,
+                outer,
+                builder.inOrder(inputs.getFirst()),
+                builder.compileAll(
+                        keys.stream().map(key -> Exprs.replaceColumns(key.outer(), both)).toList()),
+                builder.compileAll(
+                        keys.stream().map(key -> Exprs.shift(key.inner(), -outerWidth)).toList()),
+                keys.stream().map(HashJoin.Key::type).toList(),
+                builder.condition(
+                        residual.stream().map(each -> Exprs.replaceColumns(each, both)).toList()),
+                Nodes.width(inner),
+                rows);
+    }
+
+    /// Reads the keys of the running batch.
+    record KeyScan(LogicalKeys node) implements PhysicalOperator {
+        @Override
+        public List<RelNode> inputs() {
+            return List.of();
+        }
+
+        @Override
+        public @Nullable List<Requirement> requirements(Requirement required) {
+            return required.isOrdered() ? null : List.of();
+        }
+
+        @Override
+        public Cost cost(Requirement required) {
+            return CostModel.pipelined(node.rows());
+        }
+
+        @Override
+        public PlanOutput build(
+                Requirement required, List<PlanOutput> inputs, PlanBuilder builder) {
+            return PlanOutput.of(new PlanNode.BatchKeys(Nodes.width(node), Metadata.rows(node)));
+        }
+    }
+}

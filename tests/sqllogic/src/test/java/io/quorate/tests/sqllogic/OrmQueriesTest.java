@@ -1,0 +1,147 @@
+package io.quorate.tests.sqllogic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.server.node.LocalCluster;
+import io.quorate.server.node.NodeFaults;
+import io.quorate.sql.QuorateSql;
+import io.quorate.sql.compare.Answer;
+import io.quorate.sql.compare.PostgresConnection;
+import io.quorate.sql.compare.PostgresServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Selective queries give PostgreSQL's answers, and read not many more keys than PostgreSQL reads rows.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class OrmQueriesTest {
+    private static final boolean FULL = Boolean.getBoolean("quorate.full");
+    private static final long SEED = Long.getLong("quorate.seed", 1);
+    private static final int QUERIES = Integer.getInteger("quorate.queries", FULL ? 2_000 : 30);
+    private static final int USERS = Integer.getInteger("quorate.users", FULL ? 2_000 : 300);
+
+    /// The rows and index entries that PostgreSQL's scans have returned in this session's last transactions.
+    private static final String ROWS_READ =
+            "SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class WHERE relnamespace = 'public'::regnamespace";
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private PostgresConnection postgres;
+    private PostgresConnection quorate;
+
+    @BeforeAll
+    void createTables(@TempDir Path data) throws IOException, InterruptedException {
+        Optional<PostgresServer> found = PostgresServer.start();
+        Assumptions.assumeTrue(found.isPresent(), "PostgreSQL 15 is not installed");
+        postgres = closeLater(closeLater(found.get()).connect());
+        LocalCluster cluster =
+                closeLater(
+                        LocalCluster.start(
+                                1,
+                                data,
+                                1,
+                                NodeFaults.NONE,
+                                (node, reason, cause) -> {
+                                    throw new AssertionError(node + " halts: " + reason, cause);
+                                }));
+        InetAddress host = InetAddress.getLoopbackAddress();
+        quorate =
+                closeLater(
+                        new PostgresConnection(
+                                new InetSocketAddress(
+                                        host,
+                                        cluster.listen(host.getHostAddress(), 0, true).getLast()),
+                                QuorateSql.DATABASE));
+        for (PostgresConnection each : List.of(postgres, quorate)) {
+            rows(each, OrmSchema.script(USERS));
+        }
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @AfterAll
+    void close() throws Exception {
+        for (AutoCloseable resource : opened) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void knownShapesReadAtMostFiveTimesAsMuch() throws IOException {
+        List<String> statements =
+                Files.readAllLines(Path.of("src/test/resources/orm-statements.txt")).stream()
+                        .filter(line -> !line.startsWith("#"))
+                        .toList();
+        assertThat(excesses(statements.stream(), 5, 20)).isEmpty();
+    }
+
+    @Test
+    void generatedQueriesReadAtMostTenTimesAsMuch() {
+        assertThat(
+                        excesses(
+                                IntStream.range(0, QUERIES)
+                                        .mapToObj(i -> OrmQueries.query(SEED, i)),
+                                10,
+                                100))
+                .isEmpty();
+    }
+
+    private String excesses(Stream<String> statements, int factor, int spare) {
+        return statements
+                .map(sql -> excess(sql, factor, spare))
+                .flatMap(Optional::stream)
+                .limit(Integer.getInteger("quorate.shown", 20))
+                .collect(Collectors.joining("\n\n"));
+    }
+
+    private Optional<String> excess(String sql, int factor, int spare) {
+        long before = Long.parseLong(rows(postgres, "BEGIN; " + ROWS_READ).getFirst());
+        List<String> expected = rows(postgres, sql);
+        long rowsRead = Long.parseLong(rows(postgres, ROWS_READ).getFirst()) - before;
+        rows(postgres, "ROLLBACK");
+        assertThat(undone(sql)).as(sql).containsExactlyInAnyOrderElementsOf(expected);
+        List<String> plan = undone("EXPLAIN (ANALYZE, TIMING OFF) " + sql);
+        String prefix = "Keys Read: ";
+        long keysRead =
+                Long.parseLong(
+                        plan.stream()
+                                .filter(line -> line.startsWith(prefix))
+                                .findFirst()
+                                .orElseThrow()
+                                .substring(prefix.length()));
+        return keysRead <= factor * rowsRead + spare
+                ? Optional.empty()
+                : Optional.of(
+                        "%d keys for PostgreSQL's %d rows: %s\n%s"
+                                .formatted(keysRead, rowsRead, sql, String.join("\n", plan)));
+    }
+
+    private List<String> undone(String sql) {
+        List<String> rows = rows(quorate, "BEGIN; " + sql);
+        rows(quorate, "ROLLBACK");
+        return rows;
+    }
+
+    private static List<String> rows(PostgresConnection connection, String sql) {
+        Answer answer = connection.ask(sql);
+        assertThat(answer).as(sql).isInstanceOf(Answer.Rows.class);
+        return ((Answer.Rows) answer).rows();
+    }
+}
