@@ -4,6 +4,7 @@ import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The privileges that a bound statement needs, independent of the role that runs it. Thread-safe.
@@ -99,6 +101,14 @@ public final class RequiredPrivileges {
         passed = new Passed(new WeakReference<>(invoker.schema()), invoker.oid());
     }
 
+    /// The numbers of a relation's columns that the statement itself reads or writes.
+    public IntStream columnsOf(long relation) {
+        return needs.stream()
+                .filter(need -> need.by() == INVOKER && need.object().oid() == relation)
+                .flatMapToInt(need -> Arrays.stream(need.columns()))
+                .filter(column -> column > 0);
+    }
+
     /// Whether a privilege was missing at an old snapshot, on a relation that has been redefined since. The grant was
     /// then meant for the new definition.
     public boolean wereGrantedAfterChange(Principal then, Schema now) {
@@ -152,6 +162,17 @@ public final class RequiredPrivileges {
             relations.put(relation.oid(), object);
             if (isLookedUp) {
                 namespaces.add(relation.schema());
+            }
+        }
+
+        /// Even inside a view, it is the role of the statement that must be allowed to call a routine.
+        ///
+        /// @param isLookedUp as in [#relation]
+        public void call(RoutineDescriptor routine, boolean isLookedUp) {
+            relations.put(routine.oid(), Securable.of(routine));
+            need(INVOKER, routine.oid(), Right.EXECUTE, -1);
+            if (isLookedUp) {
+                namespaces.add(routine.schema());
             }
         }
 

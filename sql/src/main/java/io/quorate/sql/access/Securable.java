@@ -5,6 +5,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -37,6 +38,15 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         return new Securable(Kind.TYPE, type.oid(), "type", type.schema(), type.name());
     }
 
+    public static Securable of(RoutineDescriptor routine) {
+        return new Securable(
+                Kind.FUNCTION,
+                routine.oid(),
+                routine.kind().noun(),
+                routine.schema(),
+                routine.name());
+    }
+
     public static Securable of(NamespaceDescriptor namespace) {
         return new Securable(Kind.SCHEMA, namespace.oid(), "schema", "", namespace.name());
     }
@@ -55,6 +65,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         schema.parts().forEach(each -> all.add(of(each)));
         schema.sequences().forEach(each -> all.add(of(each)));
         schema.views().forEach(each -> all.add(of(each)));
+        schema.routines().forEach(each -> all.add(of(each)));
         all.removeIf(Securable::isTemporary);
         return all;
     }
@@ -81,6 +92,7 @@ public record Securable(Kind kind, long oid, String noun, String namespace, Stri
         }
         changed(before.sequences(), after.sequences(), bare).forEach(each -> all.add(of(each)));
         changed(before.views(), after.views(), bare).forEach(each -> all.add(of(each)));
+        changed(before.routines(), after.routines(), bare).forEach(each -> all.add(of(each)));
         all.removeIf(Securable::isTemporary);
         return all;
     }

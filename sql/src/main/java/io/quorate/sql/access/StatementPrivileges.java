@@ -268,6 +268,9 @@ public final class StatementPrivileges {
             case ObjectStatement.Drop drop ->
                     drop.names().forEach(name -> objects(drop.kind(), name).forEach(this::drop));
             case ObjectStatement.Truncate truncate -> truncate(truncate);
+            case ObjectStatement.OnRoutines _ -> {
+                // Overloads are resolved as it runs, so it checks as it goes.
+            }
             case ObjectStatement.CreateDatabase create -> createDatabase(create);
             case ObjectStatement.AlterDatabase alter ->
                     requireOwner(ObjectKind.DATABASE, nameOf(alter.name()));
@@ -342,7 +345,7 @@ public final class StatementPrivileges {
     }
 
     /// What an action takes beyond owning the object.
-    private void alter(Securable object, AlterAction action) {
+    public void alter(Securable object, AlterAction action) {
         switch (action) {
             case AlterAction.RenameTo _ -> requireCreateBeside(object);
             case AlterAction.SetSchema set ->
@@ -381,7 +384,7 @@ public final class StatementPrivileges {
     }
 
     /// The owner of a schema may drop what is in it.
-    private void drop(Securable object) {
+    public void drop(Securable object) {
         NamespaceDescriptor namespace = schema.namespace(object.namespace());
         if (namespace == null || !principal.owns(Securable.of(namespace))) {
             principal.requireOwner(object);
@@ -453,7 +456,7 @@ public final class StatementPrivileges {
     }
 
     /// Returns the schema that the object goes to; null if there is none.
-    private @Nullable String requireCreate(Persistence persistence, QualifiedName name) {
+    public @Nullable String requireCreate(Persistence persistence, QualifiedName name) {
         String written = NamedObjects.qualifier(name);
         if (persistence != Persistence.TEMPORARY
                 && (written == null || !Schema.isTemporary(written))) {

@@ -3,6 +3,7 @@ package io.quorate.sql.algebra;
 import io.quorate.sql.function.Implementation;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedOperator;
+import io.quorate.sql.function.RoutineImplementation;
 import io.quorate.sql.function.SettingDependence;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.Volatility;
@@ -68,6 +69,12 @@ public record Callee(
                                 resultType,
                                 Calls.implementation(
                                         opposite.function(), argumentTypes, resultType, false)));
+    }
+
+    /// Whether it is a user's routine, which only the session can run. Its name is qualified, so it is never taken for a
+    /// built-in one.
+    public boolean isUserDefined() {
+        return implementation instanceof RoutineImplementation;
     }
 
     /// Whether it is the operator with this symbol.

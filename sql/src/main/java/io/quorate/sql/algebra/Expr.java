@@ -315,7 +315,8 @@ public sealed interface Expr {
             return other instanceof Cast that
                     && operand.equals(that.operand)
                     && type.equals(that.type)
-                    && explicit == that.explicit;
+                    // Only the fitting to a modifier depends on it.
+                    && (explicit == that.explicit || type.typmod() < 0);
         }
 
         @Override

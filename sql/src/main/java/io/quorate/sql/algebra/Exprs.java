@@ -18,7 +18,6 @@ import java.util.function.UnaryOperator;
 
 /// Walks and rewrites over expressions.
 public final class Exprs {
-    private static final int FIRST_USER_OID = 16_384;
 
     private Exprs() {}
 
@@ -166,8 +165,7 @@ public final class Exprs {
 
     /// Whether it calls a user's function, which may run statements. Looks not into subqueries.
     public static boolean callsRoutine(Expr expr) {
-        return any(
-                expr, each -> each instanceof Call call && call.callee().oid() >= FIRST_USER_OID);
+        return any(expr, each -> each instanceof Call call && call.callee().isUserDefined());
     }
 
     public static boolean containsSubquery(Expr expr) {

@@ -116,7 +116,8 @@ public final class Binder {
             Supplier<ParameterTypes> parameters,
             OpenLiterals literals) {
         try {
-            return bind(statement, new Binding(functions, context, parameters.get(), literals));
+            return bindWhole(
+                    statement, new Binding(functions, context, parameters.get(), literals));
         } catch (QuorateException error) {
             // Scans that return keys are slower, and looking for ctid first would cost every
             // statement.
@@ -127,10 +128,10 @@ public final class Binder {
         }
         Binding binding = new Binding(functions, context, parameters.get(), literals);
         binding.exposeRowKeys();
-        return bind(statement, binding);
+        return bindWhole(statement, binding);
     }
 
-    private Bound bind(Statement statement, Binding binding) {
+    static Bound bindWhole(Statement statement, Binding binding) {
         binding.allowChangesIn(
                 withOf(statement),
                 (change, scope, position) -> changeInWith(binding, change, scope, position));
@@ -164,6 +165,7 @@ public final class Binder {
             case RoleStatement other -> throw notPlanned(other);
             case TransactionStatement other -> throw notPlanned(other);
             case SessionStatement other -> throw notPlanned(other);
+            case UtilityStatement.Call call -> ProcedureCall.bind(binding, call);
             case UtilityStatement other -> throw notPlanned(other);
         };
     }
@@ -252,7 +254,10 @@ public final class Binder {
             boolean isPredicate,
             TableDescriptor table,
             BindContext context) {
-        Expr bound = new TableExpressions(binding(context)).ofIndex(expression, isPredicate, table);
+        Binding binding = binding(context);
+        Expr bound =
+                binding.asNewDefinition(() ->
+                        new TableExpressions(binding).ofIndex(expression, isPredicate, table));
         if (!Exprs.isImmutable(bound)) {
             throw new QuorateException(
                     ErrorCode.INVALID_OBJECT_DEFINITION,
@@ -267,7 +272,10 @@ public final class Binder {
     public void checkGenerated(
             ColumnDescriptor column, TableDescriptor table, BindContext context) {
         Expression expression = Parser.parseExpression(String.valueOf(column.defaultSql()));
-        Expr bound = new TableExpressions(binding(context)).generated(expression, column, table);
+        Binding binding = binding(context);
+        Expr bound =
+                binding.asNewDefinition(
+                        () -> new TableExpressions(binding).generated(expression, column, table));
         for (int i = 0; i < table.columns().size(); i++) {
             ColumnDescriptor other = table.columns().get(i);
             if (other.isGenerated() && Exprs.slots(bound).get(i)) {

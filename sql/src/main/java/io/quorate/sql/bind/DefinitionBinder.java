@@ -2,12 +2,14 @@ package io.quorate.sql.bind;
 
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.RequiredPrivileges;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.bind.query.Domains;
 import io.quorate.sql.bind.query.ExpressionBinder;
 import io.quorate.sql.bind.query.QueryBinder;
 import io.quorate.sql.bind.query.TableExpressions;
+import io.quorate.sql.bind.routine.RoutineLookup;
 import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
@@ -22,19 +24,26 @@ import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.print.AstPrinter;
+import io.quorate.sql.stored.BoundBodies;
 import io.quorate.sql.stored.BoundSqlWriter;
 import io.quorate.sql.stored.Deparser;
+import io.quorate.sql.stored.Dependencies;
 import io.quorate.sql.stored.Normalizer;
 import io.quorate.sql.stored.Resolution;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +106,9 @@ public final class DefinitionBinder {
         ColumnDescriptor column =
                 new ColumnDescriptor(
                         1, name, type, false, null, ColumnDescriptor.Identity.NONE, null);
-        new TableExpressions(binding(null)).defaultOf(expression, column);
+        Binding checking = binding(null);
+        checking.asNewDefinition(
+                () -> new TableExpressions(checking).defaultOf(expression, column));
         ColumnDescriptor unmodified =
                 type.kind() == TypeKind.INTERVAL ? column : column.withType(type.withTypmod(-1));
         return store(
@@ -148,6 +159,41 @@ public final class DefinitionBinder {
                         tree -> (Query) Parser.parseStatement(AstPrinter.query((Query) tree)));
         StoredQuery stored = BoundSqlWriter.query(resolved.tree(), resolved.resolution());
         return new BoundView(stored, query(stored).columns());
+    }
+
+    /// A statement of a routine as it is stored, and what it depends on.
+    public record BoundBody(String text, Set<Dependencies.Target> targets) {}
+
+    /// @param statement a query or a change of rows in a `RETURN` or `BEGIN ATOMIC` body
+    public BoundBody body(Statement statement, Variables parameters) {
+        Resolution resolution = new Resolution();
+        Binding binding =
+                new Binding(
+                        functions,
+                        context,
+                        ParameterTypes.of(parameters, new ArrayList<>()),
+                        OpenLiterals.none());
+        binding.recordIn(resolution);
+        RequiredPrivileges needed = Binder.bindWhole(statement, binding).privileges();
+        BoundBodies.Stored stored =
+                BoundBodies.write(statement, resolution, context.schema(), context.searchPath());
+        Set<Dependencies.Target> targets =
+                new LinkedHashSet<>(Dependencies.ofStatement(stored.text(), context.schema()));
+        for (long relation : stored.relations()) {
+            targets.add(new Dependencies.Target(relation, 0));
+            needed.columnsOf(relation)
+                    .forEach(column -> targets.add(new Dependencies.Target(relation, column)));
+        }
+        return new BoundBody(stored.text(), targets);
+    }
+
+    /// A statement of such a body as users see it.
+    public Statement deparseBody(String stored) {
+        return BoundBodies.deparse(stored, deparser(new Resolution()));
+    }
+
+    public RoutineLookup routines() {
+        return new RoutineLookup(functions, context);
     }
 
     /// A stored query, ready for the planner.
@@ -218,7 +264,10 @@ public final class DefinitionBinder {
     private <T> Resolved<T> resolved(T tree, BiConsumer<Binding, T> bind) {
         Resolution resolution = new Resolution();
         Binding binding = binding(resolution);
-        bind.accept(binding, tree);
+        binding.asNewDefinition(() -> {
+            bind.accept(binding, tree);
+            return tree;
+        });
         if (!binding.parameters().finished().isEmpty()) {
             throw new QuorateException(ErrorCode.UNDEFINED_PARAMETER, "there is no parameter $1");
         }

@@ -20,6 +20,9 @@ public record CommentTarget(long classOid, long objectOid, int subId)
     /// `pg_type`.
     public static final long TYPE = 1247;
 
+    /// `pg_proc`.
+    public static final long ROUTINE = 1255;
+
     /// `pg_extension`.
     public static final long EXTENSION = 3079;
 

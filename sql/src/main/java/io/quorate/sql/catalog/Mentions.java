@@ -46,6 +46,12 @@ final class Mentions {
             found.add(view.query());
         } else if (descriptor instanceof SequenceDescriptor sequence) {
             found.add(sequence.ownerTable());
+        } else if (descriptor instanceof RoutineDescriptor routine) {
+            routine.referencedOids().forEach(found::add);
+            routine.parameters().forEach(parameter -> found.add(parameter.defaultSql()));
+            if (routine.body() instanceof RoutineDescriptor.Standard body) {
+                body.uses().forEach(use -> found.add(use.object()));
+            }
         } else if (descriptor instanceof TypeDescriptor type) {
             found.add(type.type());
             if (type instanceof TypeDescriptor.DomainType domain) {

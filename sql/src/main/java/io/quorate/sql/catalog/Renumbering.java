@@ -24,6 +24,10 @@ public final class Renumbering {
             Set.of(
                     "oid",
                     "arrayOid",
+                    "typeOid",
+                    "transitionFunction",
+                    "finalFunction",
+                    "combineFunction",
                     "relationOid",
                     "objectOid",
                     "object",
@@ -39,7 +43,7 @@ public final class Renumbering {
     /// Components that hold an expression as bound SQL, or a list of them.
     private static final Set<String> EXPRESSIONS = Set.of("defaultSql", "expressionSql", "keys");
 
-    private static final String QUERY = "sql";
+    private static final Set<String> STATEMENTS = Set.of("sql", "statements");
 
     private final Map<Long, Long> newIds = new TreeMap<>();
 
@@ -87,6 +91,7 @@ public final class Renumbering {
                         .withTables(map(objects.tables()))
                         .withSequences(map(objects.sequences()))
                         .withViews(map(objects.views()))
+                        .withRoutines(map(objects.routines()))
                         .withComments(map(objects.comments()))
                         .withRoles(map(objects.roles()))
                         .withRights(map(objects.rights()));
@@ -112,7 +117,7 @@ public final class Renumbering {
                 case Long id when IDS.contains(component) -> ids.applyAsLong(id);
                 case Integer id when IDS.contains(component) -> (int) ids.applyAsLong(id);
                 case String text when EXPRESSIONS.contains(component) -> sql.apply(text, false);
-                case String text when component.equals(QUERY) -> sql.apply(text, true);
+                case String text when STATEMENTS.contains(component) -> sql.apply(text, true);
                 case Record record when isDescriptor(record) -> record(record);
                 case List<?> list -> list.stream().map(each -> value(component, each)).toList();
                 default -> value;

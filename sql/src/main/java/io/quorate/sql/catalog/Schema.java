@@ -420,6 +420,28 @@ public final class Schema {
         return objects().views().values();
     }
 
+    public @Nullable RoutineDescriptor routine(long oid) {
+        return byOid(objects.routines(), oid);
+    }
+
+    /// In order of oid.
+    public Collection<RoutineDescriptor> routines() {
+        return objects().routines().values();
+    }
+
+    /// The users' routines of a name, in the order of the search path. A temporary one is only found with its schema.
+    public List<RoutineDescriptor> findRoutines(
+            @Nullable String schema, String name, List<String> searchPath) {
+        List<RoutineDescriptor> found = new ArrayList<>(0);
+        for (String candidate : candidates(schema, searchPath)) {
+            if (schema != null || !isTemporary(candidate)) {
+                having(Entry.key(Kind.ROUTINE, candidate, name))
+                        .forEach(each -> found.add((RoutineDescriptor) each));
+            }
+        }
+        return found;
+    }
+
     /// Views and materialised views, in order of oid.
     public Collection<Derived> derived() {
         return Derived.of(Stream.<Relation>concat(tables().stream(), views().stream()));
@@ -497,7 +519,7 @@ public final class Schema {
             mentioned.forEach(
                     each -> users.addAll(all.index().owners(Entry.key(Kind.MENTION, each))));
         } else {
-            Stream.of(all.tables(), all.views(), all.types())
+            Stream.of(all.tables(), all.views(), all.types(), all.routines())
                     .forEach(each -> users.addAll(each.keySet()));
         }
         return users.stream()

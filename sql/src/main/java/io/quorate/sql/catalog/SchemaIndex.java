@@ -33,6 +33,7 @@ public record SchemaIndex(
         INDEX,
         SEQUENCE,
         TYPE,
+        ROUTINE,
         CONSTRAINT,
         /// The oid of a partition, index or constraint, or of the array type or relation of a type.
         PART,
@@ -147,6 +148,8 @@ public record SchemaIndex(
                         name(Kind.SEQUENCE, sequence.schema(), sequence.name());
                 case ViewDescriptor view -> name(Kind.RELATION, view.schema(), view.name());
                 case TableDescriptor table -> names(table);
+                case RoutineDescriptor routine ->
+                        name(Kind.ROUTINE, routine.schema(), routine.name());
                 default -> throw new IllegalArgumentException("no descriptor: " + descriptor);
             }
             parts.forEach(part -> name(Kind.RELATION, part.schema(), part.name()));

@@ -22,12 +22,14 @@ public record SchemaObjects(
         PersistentTreeMap<Long, TableDescriptor> tables,
         PersistentTreeMap<Long, SequenceDescriptor> sequences,
         PersistentTreeMap<Long, ViewDescriptor> views,
+        PersistentTreeMap<Long, RoutineDescriptor> routines,
         PersistentTreeMap<CommentTarget, String> comments,
         PersistentTreeMap<Long, RoleDescriptor> roles,
         PersistentTreeMap<Long, RightsDescriptor> rights,
         SchemaIndex index) {
     public static final SchemaObjects NONE =
             new SchemaObjects(
+                    PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
                     PersistentTreeMap.empty(),
@@ -43,6 +45,7 @@ public record SchemaObjects(
             List.of(
                     CommentTarget.TYPE,
                     CommentTarget.RELATION,
+                    CommentTarget.ROUTINE,
                     CommentTarget.CONSTRAINT,
                     CommentTarget.NAMESPACE);
 
@@ -98,6 +101,14 @@ public record SchemaObjects(
         return withViews(views.without(view.oid()));
     }
 
+    public SchemaObjects with(RoutineDescriptor routine) {
+        return withRoutines(routines.with(routine.oid(), routine));
+    }
+
+    public SchemaObjects without(RoutineDescriptor routine) {
+        return withRoutines(routines.without(routine.oid()));
+    }
+
     public SchemaObjects with(RoleDescriptor role) {
         return withRoles(roles.with(role.oid(), role));
     }
@@ -129,6 +140,7 @@ public record SchemaObjects(
                 tables,
                 sequences,
                 views,
+                routines,
                 comments,
                 roles,
                 rights,
@@ -142,6 +154,7 @@ public record SchemaObjects(
                 tables,
                 sequences,
                 views,
+                routines,
                 comments,
                 roles,
                 rights,
@@ -155,6 +168,7 @@ public record SchemaObjects(
                 changed,
                 sequences,
                 views,
+                routines,
                 comments,
                 roles,
                 rights,
@@ -168,6 +182,7 @@ public record SchemaObjects(
                 tables,
                 changed,
                 views,
+                routines,
                 comments,
                 roles,
                 rights,
@@ -181,15 +196,39 @@ public record SchemaObjects(
                 tables,
                 sequences,
                 changed,
+                routines,
                 comments,
                 roles,
                 rights,
                 indexAfter(changed.changesSince(views)));
     }
 
+    public SchemaObjects withRoutines(PersistentTreeMap<Long, RoutineDescriptor> changed) {
+        return new SchemaObjects(
+                namespaces,
+                types,
+                tables,
+                sequences,
+                views,
+                changed,
+                comments,
+                roles,
+                rights,
+                indexAfter(changed.changesSince(routines)));
+    }
+
     public SchemaObjects withComments(PersistentTreeMap<CommentTarget, String> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, sequences, views, changed, roles, rights, index);
+                namespaces,
+                types,
+                tables,
+                sequences,
+                views,
+                routines,
+                changed,
+                roles,
+                rights,
+                index);
     }
 
     public SchemaObjects withRoles(PersistentTreeMap<Long, RoleDescriptor> changed) {
@@ -199,6 +238,7 @@ public record SchemaObjects(
                 tables,
                 sequences,
                 views,
+                routines,
                 comments,
                 changed,
                 rights,
@@ -207,7 +247,16 @@ public record SchemaObjects(
 
     public SchemaObjects withRights(PersistentTreeMap<Long, RightsDescriptor> changed) {
         return new SchemaObjects(
-                namespaces, types, tables, sequences, views, comments, roles, changed, index);
+                namespaces,
+                types,
+                tables,
+                sequences,
+                views,
+                routines,
+                comments,
+                roles,
+                changed,
+                index);
     }
 
     private <V> SchemaIndex indexAfter(List<Change<Long, V>> changes) {
@@ -226,19 +275,21 @@ public record SchemaObjects(
                 tables.and(others.tables),
                 sequences.and(others.sequences),
                 views.and(others.views),
+                routines.and(others.routines),
                 comments.and(others.comments),
                 roles.and(others.roles),
                 rights.and(others.rights),
                 index.and(others.index));
     }
 
-    /// The table, view, sequence, type, namespace or role of that oid.
+    /// The table, view, sequence, type, routine, namespace or role of that oid.
     @Nullable Object descriptor(long oid) {
         Long key = oid;
         Object found = tables.get(key);
         found = found != null ? found : views.get(key);
         found = found != null ? found : sequences.get(key);
         found = found != null ? found : types.get(key);
+        found = found != null ? found : routines.get(key);
         found = found != null ? found : namespaces.get(key);
         return found != null ? found : roles.get(key);
     }
@@ -295,6 +346,7 @@ public record SchemaObjects(
         changes.addAll(tables.changesSince(earlier.tables));
         changes.addAll(sequences.changesSince(earlier.sequences));
         changes.addAll(views.changesSince(earlier.views));
+        changes.addAll(routines.changesSince(earlier.routines));
         Set<Long> oids = new TreeSet<>();
         for (Change<Long, ?> change : changes) {
             if (change.before() != null) {
@@ -307,6 +359,7 @@ public record SchemaObjects(
 
     private boolean hasObject(long oid) {
         return types.containsKey(oid)
+                || routines.containsKey(oid)
                 || has(new CommentTarget(CommentTarget.NAMESPACE, oid, 0))
                 || has(new CommentTarget(CommentTarget.RELATION, oid, 0));
     }
@@ -317,6 +370,9 @@ public record SchemaObjects(
         if (target.classOid() == CommentTarget.EXTENSION) {
             // Extensions are part of the database's descriptor; DROP EXTENSION removes the comment.
             return true;
+        }
+        if (target.classOid() == CommentTarget.ROUTINE) {
+            return routines.containsKey(oid);
         }
         if (target.classOid() == CommentTarget.TYPE) {
             return types.containsKey(oid);

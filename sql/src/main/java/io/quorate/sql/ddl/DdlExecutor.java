@@ -22,6 +22,8 @@ import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
+import io.quorate.sql.ddl.routine.RoutineChanges;
+import io.quorate.sql.ddl.routine.RoutineSession;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
@@ -50,6 +52,7 @@ import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Persistence;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
+import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.TableExpression;
 import io.quorate.sql.parse.ast.TableStatement;
 import io.quorate.sql.parse.ast.TypeName;
@@ -209,6 +212,12 @@ public final class DdlExecutor {
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
         return Roles.run(statement, drop -> drop(drop, session), session);
+    }
+
+    /// The statements about functions, procedures and aggregates; returns the command tag.
+    public String run(RoutineCommand command, RoutineSession session) {
+        return new RoutineChanges(session, name -> schemaFor(name, Persistence.PERMANENT, session))
+                .run(command);
     }
 
     /// ALTER TABLE; does nothing where IF EXISTS found none.

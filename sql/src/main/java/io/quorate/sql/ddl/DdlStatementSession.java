@@ -2,17 +2,15 @@ package io.quorate.sql.ddl;
 
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.catalog.Relation;
-import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.ddl.routine.RoutineSession;
 import io.quorate.sql.exec.Execution;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.Query;
-import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import java.util.List;
-import java.util.Map;
 
 /// What [DdlStatements] needs of a session, beyond what the single changes do.
-public interface DdlStatementSession extends DdlSession {
+public interface DdlStatementSession extends RoutineSession {
     /// Throws unless the session's role may run the statement against the schema as changed so far.
     void authorize(Statement statement);
 
@@ -29,9 +27,6 @@ public interface DdlStatementSession extends DdlSession {
 
     /// Begins such a query.
     Execution run(Query query);
-
-    /// The defaults of a database or role after the SET or RESET of an ALTER statement.
-    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change);
 
     boolean isInBlock();
 

@@ -14,6 +14,7 @@ import io.quorate.sql.ddl.database.Extensions;
 import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
+import io.quorate.sql.ddl.routine.StandardBodies;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.table.SequenceChanges;
@@ -92,6 +93,7 @@ public final class DdlStatements {
                                     "this statement in CREATE SCHEMA", statement.position());
                 };
         adopt.run();
+        StandardBodies.requireIntact(before, session);
         return tag;
     }
 
@@ -122,6 +124,7 @@ public final class DdlStatements {
                 ddl.drop(drop, session);
                 yield "DROP " + drop.kind().sql();
             }
+            case ObjectStatement.OnRoutines routines -> ddl.run(routines.command(), session);
             case ObjectStatement.Truncate truncate -> {
                 ddl.truncate(truncate, session);
                 yield "TRUNCATE TABLE";

@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
@@ -80,7 +81,7 @@ final class Drops {
                         case SCHEMA -> findNamespace(name.last());
                         case TYPE, DOMAIN -> findType(name);
                         case EXTENSION -> findExtension(name.last());
-                        case FUNCTION, TRIGGER -> false;
+                        case TRIGGER -> false;
                         default ->
                                 throw DdlErrors.unsupported(
                                         "DROP " + statement.kind().sql(), statement.position());
@@ -248,6 +249,11 @@ final class Drops {
             }
         }
         contents.keySet().forEach(dependents::going);
+        for (RoutineDescriptor routine : schema.routines()) {
+            if (routine.schema().equals(name)) {
+                contents.put(routine.oid(), () -> dependents.add(routine, on));
+            }
+        }
         contents.values().forEach(Runnable::run);
         dependents.addUsers(namespace.oid(), 0, on);
     }

@@ -120,6 +120,9 @@ public final class Namespaces {
         locked.types().stream()
                 .filter(each -> each.schema().equals(from))
                 .forEach(each -> changes.put(each.withName(to, each.name())));
+        locked.routines().stream()
+                .filter(each -> each.schema().equals(from))
+                .forEach(each -> changes.put(each.withName(to, each.name())));
         forgetInitialPublic(found, changes);
         changes.put(new NamespaceDescriptor(found.oid(), to));
     }

@@ -59,6 +59,9 @@ public interface CallContext {
     /// @param timeoutMillis 0 to wait for nothing
     boolean endSession(int processId, long timeoutMillis);
 
+    /// Runs a user's routine, as [Implementation#call] does a built-in one.
+    @Nullable Object callRoutine(int oid, Signature signature, @Nullable Object[] arguments);
+
     LockCalls locks();
 
     CatalogLookup catalog();

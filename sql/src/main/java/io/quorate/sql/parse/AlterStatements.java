@@ -51,6 +51,8 @@ final class AlterStatements {
                     tokens.peek(1).is("mapping")
                             ? unsupported(position)
                             : grammar.roles.alter(position);
+            case "function", "procedure", "routine", "aggregate" ->
+                    grammar.routines.alter(position);
             case "node" -> node(position);
             case "system" -> unsupported(position);
             default -> otherObject(position);
@@ -71,21 +73,17 @@ final class AlterStatements {
     private Statement otherObject(int position) {
         if (!tokens.atAny(
                 "access",
-                "aggregate",
                 "collation",
                 "conversion",
                 "event",
                 "extension",
                 "foreign",
-                "function",
                 "language",
                 "large",
                 "operator",
                 "policy",
                 "procedural",
-                "procedure",
                 "publication",
-                "routine",
                 "rule",
                 "server",
                 "statistics",

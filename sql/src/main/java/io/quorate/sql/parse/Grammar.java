@@ -19,6 +19,7 @@ final class Grammar {
     final AlterStatements alter;
     final ObjectStatements objects;
     final RoleStatements roles;
+    final RoutineStatements routines;
     final SessionStatements session;
     final UtilityStatements utilities;
     final Statements statements;
@@ -44,6 +45,7 @@ final class Grammar {
         alter = new AlterStatements(this);
         objects = new ObjectStatements(this);
         roles = new RoleStatements(this);
+        routines = new RoutineStatements(this);
         session = new SessionStatements(this);
         utilities = new UtilityStatements(this);
         statements = new Statements(this);

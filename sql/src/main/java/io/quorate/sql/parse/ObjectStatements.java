@@ -26,7 +26,6 @@ final class ObjectStatements {
     private static final Set<String> UNSUPPORTED =
             Set.of(
                     "access",
-                    "aggregate",
                     "cast",
                     "collation",
                     "constraint",
@@ -34,12 +33,10 @@ final class ObjectStatements {
                     "default",
                     "event",
                     "foreign",
-                    "function",
                     "language",
                     "operator",
                     "policy",
                     "procedural",
-                    "procedure",
                     "publication",
                     "rule",
                     "server",
@@ -63,6 +60,9 @@ final class ObjectStatements {
 
     /// What follows CREATE, for objects without a persistence.
     Statement create(int position) {
+        if (tokens.atAny("function", "procedure", "aggregate")) {
+            return grammar.routines.create(false, position);
+        }
         if (tokens.at("schema")) {
             return createSchema(position);
         }
@@ -88,6 +88,9 @@ final class ObjectStatements {
     Statement createOrReplace(int position) {
         if (tokens.at("view") || tokens.at("recursive", "view")) {
             return createView(true, Persistence.PERMANENT, position);
+        }
+        if (tokens.atAny("function", "procedure", "aggregate")) {
+            return grammar.routines.create(true, position);
         }
         return createUnsupported(position);
     }
@@ -135,6 +138,9 @@ final class ObjectStatements {
             return dropDatabase(position);
         }
         ObjectKind kind = kinds.kind();
+        if (RoutineStatements.isRoutine(kind)) {
+            return grammar.routines.drop(kind, position);
+        }
         if (!kinds.isPlain(kind) && !kinds.isOfTable(kind)) {
             return grammar.statements.unsupported("drop " + kind.sql(), position);
         }
@@ -163,6 +169,9 @@ final class ObjectStatements {
         int position = tokens.expect("comment").position();
         tokens.expect("on");
         ObjectKind kind = kinds.kind();
+        if (RoutineStatements.isRoutine(kind)) {
+            return grammar.routines.comment(kind, position);
+        }
         QualifiedName name;
         if (kind == ObjectKind.CONSTRAINT) {
             Name constraint = tokens.name();

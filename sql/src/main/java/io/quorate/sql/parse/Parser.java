@@ -2,6 +2,7 @@ package io.quorate.sql.parse;
 
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.lex.TokenKind;
@@ -67,6 +68,12 @@ public final class Parser {
     public static TypeName parseType(String sql) {
         Grammar grammar = new Grammar(sql);
         return whole(grammar, grammar.types.type());
+    }
+
+    /// A routine's name with or without its parameters, such as the argument of `regprocedure`.
+    public static RoutineCommand.Signature parseSignature(String sql) {
+        Grammar grammar = new Grammar(sql);
+        return whole(grammar, grammar.routines.signature());
     }
 
     private static Statement statement(Grammar grammar) {

@@ -2,11 +2,13 @@ package io.quorate.sql.parse;
 
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.Option;
 import io.quorate.sql.parse.ast.QualifiedName;
 import io.quorate.sql.parse.ast.RoleStatement;
 import io.quorate.sql.parse.ast.RoleStatement.GrantRights;
 import io.quorate.sql.parse.ast.RoleStatement.Privilege;
+import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.parse.ast.SessionStatement;
 import io.quorate.sql.parse.ast.Statement;
 import io.quorate.sql.parse.lex.Token;
@@ -257,6 +259,14 @@ final class RoleStatements {
             return grantees(revoke, optionOnly, privileges, kind, true, schemas, position);
         }
         ObjectKind kind = atKind() ? kinds.kind() : ObjectKind.TABLE;
+        if (RoutineStatements.isRoutine(kind)) {
+            List<RoutineCommand.Signature> routines =
+                    grammar.names.commaList(grammar.routines::signature);
+            GrantRights rights =
+                    grantees(revoke, optionOnly, privileges, kind, false, List.of(), position);
+            return new ObjectStatement.OnRoutines(
+                    new RoutineCommand.Grant(routines, rights), position);
+        }
         if (!kinds.isPlain(kind) || kind == ObjectKind.LANGUAGE) {
             return grammar.statements.unsupported(
                     (revoke ? "revoke on " : "grant on ") + kind.sql(), position);

@@ -48,6 +48,7 @@ public final class Pushdown {
     private static boolean isPortable(Callee callee) {
         return SettingDependence.isPure(callee.oid(), callee.volatility())
                 && !Functions.isLaterOverload(callee.oid())
+                && !callee.isUserDefined()
                 && !callee.returnsSet()
                 && isPortable(callee.resultType())
                 && callee.argumentTypes().stream().allMatch(Pushdown::isPortable);

@@ -13,6 +13,7 @@ import io.quorate.sql.session.prepared.CachedPlans;
 import io.quorate.sql.session.prepared.NamedStatements;
 import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.runner.CatalogCalls;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
@@ -107,7 +108,8 @@ final class SessionParts implements AutoCloseable {
                         new CatalogCalls(services, session),
                         services.locks(),
                         systemViews(services, session, named, cursors),
-                        this::bodies);
+                        this::bodies,
+                        new SessionRoutines(session));
         runner =
                 new StatementRunner(
                         functions, workspaces, services.statistics(), services.stages());

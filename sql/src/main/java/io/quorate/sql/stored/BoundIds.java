@@ -8,7 +8,6 @@ import io.quorate.sql.catalog.UnboundText;
 import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Node;
-import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Trees;
 import io.quorate.sql.parse.ast.TypeName;
 import io.quorate.sql.parse.print.AstPrinter;
@@ -28,13 +27,13 @@ public final class BoundIds {
         this.ids = ids;
     }
 
-    /// @param sql an expression, or the query of a view
+    /// @param sql an expression, or the query of a view, or a statement of a routine
     public String replaceIn(String sql, boolean isQuery) {
         if (UnboundText.isMarked(sql) || !sql.contains(BoundSql.SCHEMA)) {
             return sql;
         }
         return isQuery
-                ? AstPrinter.query(Trees.rewrite((Query) Parser.parseStatement(sql), this::replace))
+                ? BoundBodies.print(Trees.rewrite(Parser.parseStatement(sql), this::replace))
                 : AstPrinter.expression(Trees.rewrite(Parser.parseExpression(sql), this::replace));
     }
 
@@ -55,6 +54,11 @@ public final class BoundIds {
             Map<Integer, Expression> fields = new TreeMap<>(row.fields());
             fields.replaceAll((_, field) -> Trees.rewrite(field, this::replace));
             return BoundSql.write(new BoundSql.CompositeRow(id(row.typeOid()), fields));
+        }
+        if (form instanceof BoundSql.RoutineCall routine) {
+            return BoundSql.write(
+                    new BoundSql.RoutineCall(
+                            id(routine.oid()), Trees.rewrite(routine.call(), this::replace)));
         }
         if (node instanceof TypeName type && BoundSql.id(type.name()) >= 0) {
             return new TypeName(

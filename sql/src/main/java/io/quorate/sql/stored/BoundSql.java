@@ -85,6 +85,9 @@ public final class BoundSql {
     /// A function in FROM whose result columns are those of an entry of the range table.
     public record Expansion(int source, Expression call) implements Form {}
 
+    /// A call of a user's routine. The name in `call` is the one that the routine had then.
+    public record RoutineCall(int oid, FunctionCall call) implements Form {}
+
     /// A value of a partition bound, of the type of `key`, as [Partitioning#conditionOf] writes it.
     public record PartitionValue(String text, Expression key) implements Form {}
 
@@ -144,6 +147,7 @@ public final class BoundSql {
                 }
                 yield new CompositeRow(integer(first), fields);
             }
+            case "routine" -> new RoutineCall(integer(first), (FunctionCall) arguments.get(1));
             case "own_row" -> new OwnRow();
             case "expand" -> new Expansion(integer(first), arguments.get(1));
             case "partition_value" ->
@@ -168,6 +172,8 @@ public final class BoundSql {
                                 arguments.addAll(List.of(number(number), value)));
                 yield call("composite", arguments);
             }
+            case RoutineCall routine ->
+                    call("routine", List.of(number(routine.oid()), routine.call()));
             case OwnRow _ -> call("own_row", List.of(number(0)));
             case Expansion expansion ->
                     call("expand", List.of(number(expansion.source()), expansion.call()));

@@ -1,8 +1,12 @@
 package io.quorate.sql.stored;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.StoredQuery.Source;
 import io.quorate.sql.catalog.StoredQuery.SourceColumn;
@@ -64,6 +68,7 @@ public final class BoundSqlWriter {
         BoundSql.FieldId id = resolution.fields.get(node);
         SqlType rowType = resolution.rowTypes.get(node);
         Relation relation = resolution.relations.get(node);
+        RoutineDescriptor routine = resolution.routines.get(node);
         return switch (node) {
             case Expression.ColumnReference column when !inQuery ->
                     new Expression.ColumnReference(List.of(column.last()), 0);
@@ -72,6 +77,18 @@ public final class BoundSqlWriter {
             case Expression.Accessor.Field field when id != null ->
                     new Expression.Accessor.Field(id.text(), 0);
             case Compound.Row row when rowType != null -> composite(row, rowType);
+            case Expression.FunctionCall call
+                    when BoundSql.read(call) instanceof BoundSql.RoutineCall bound ->
+                    routine(bound.oid(), bound.call());
+            case Expression.FunctionCall call when routine != null -> {
+                if (Schema.isTemporary(routine.schema())) {
+                    throw new QuorateException(
+                                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                                    "a definition cannot call a temporary function")
+                            .withPosition(call.position());
+                }
+                yield routine((int) routine.oid(), call);
+            }
             case Expression.FunctionCall call ->
                     Trees.mapChildren(
                             withoutExtensionSchema(call),
@@ -89,6 +106,12 @@ public final class BoundSqlWriter {
         };
     }
 
+    private Expression routine(int oid, Expression.FunctionCall call) {
+        return BoundSql.write(
+                new BoundSql.RoutineCall(
+                        oid, (Expression.FunctionCall) Trees.mapChildren(call, this::visit)));
+    }
+
     /// That schema may be renamed.
     private static Expression.FunctionCall withoutExtensionSchema(Expression.FunctionCall call) {
         return AvailableExtension.neededBy(call.name().parts()) == null
@@ -96,17 +119,16 @@ public final class BoundSqlWriter {
                 : renamed(call, new QualifiedName(List.of(call.name().last()), 0));
     }
 
-    /// For a plain call: no aggregate and no window function.
     static Expression.FunctionCall renamed(Expression.FunctionCall call, QualifiedName name) {
         return new Expression.FunctionCall(
                 name,
                 call.arguments(),
-                false,
-                false,
-                List.of(),
-                List.of(),
-                null,
-                null,
+                call.distinct(),
+                call.star(),
+                call.orderBy(),
+                call.withinGroup(),
+                call.filter(),
+                call.over(),
                 call.syntax(),
                 0);
     }
@@ -160,7 +182,7 @@ public final class BoundSqlWriter {
     private TableFunction function(TableFunction function, RangeEntry entry) {
         Expression call = (Expression) visit(function.call());
         SqlType type = resolution.typeOf(function.call());
-        if (!type.fields().isEmpty()) {
+        if (!type.fields().isEmpty() && !type.sameTypeAs(SqlType.RECORD)) {
             int first = resolution.firstColumns.getOrDefault(function.call(), 0);
             List<SourceColumn> columns = new ArrayList<>();
             for (SqlType.Field field : type.fields()) {

@@ -5,6 +5,8 @@ import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -272,16 +274,31 @@ public final class Deparser {
                     new Expression.Star(List.of(ownTable == null ? "" : ownTable.name()), 0);
             case BoundSql.Expansion expansion -> visit(expansion.call());
             case BoundSql.PartitionValue value -> new Expression.StringLiteral(value.text(), 0);
-            case null ->
-                    qualified(
-                            (FunctionCall)
-                                    Trees.mapChildren(
-                                            call,
-                                            part ->
-                                                    part instanceof Expression.Argument argument
-                                                            ? argument(call, argument)
-                                                            : visit(part)));
+            case BoundSql.RoutineCall routine ->
+                    BoundSqlWriter.renamed(
+                            withArgumentsShown(routine.call()), routineName(routine));
+            case null -> qualified(withArgumentsShown(call));
         };
+    }
+
+    private FunctionCall withArgumentsShown(FunctionCall call) {
+        return (FunctionCall)
+                Trees.mapChildren(
+                        call,
+                        part ->
+                                part instanceof Expression.Argument argument
+                                        ? argument(call, argument)
+                                        : visit(part));
+    }
+
+    private QualifiedName routineName(BoundSql.RoutineCall call) {
+        RoutineDescriptor routine = schema.routine(call.oid());
+        return routine == null
+                ? call.call().name()
+                : name(
+                        routine.schema(),
+                        routine.name(),
+                        RoutineTypes.isVisible(routine, schema, searchPath));
     }
 
     /// The functions of an extension are in its schema.

@@ -2,6 +2,7 @@ package io.quorate.sql.stored;
 
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TablePart;
@@ -30,7 +31,7 @@ public final class Dependencies {
     private final Schema schema;
     private final Set<Target> targets = new LinkedHashSet<>();
 
-    /// @param oid of a relation, sequence, index, type or schema
+    /// @param oid of a relation, sequence, index, type, routine or schema
     /// @param column the number of a column or attribute; 0 for the object itself
     public record Target(long oid, int column) {}
 
@@ -51,6 +52,25 @@ public final class Dependencies {
 
     public static Set<Target> of(StoredQuery query, Schema schema) {
         return of(query, schema, query.isBound());
+    }
+
+    /// What the ids in a statement of a routine's body refer to.
+    public static Set<Target> ofStatement(String statement, Schema schema) {
+        Dependencies found = new Dependencies(schema);
+        Trees.walk(Parser.parseStatement(statement), found::visit);
+        return found.targets;
+    }
+
+    /// Names in a body that is a string are no dependencies.
+    public static Set<Target> of(RoutineDescriptor routine, Schema schema) {
+        Dependencies found = new Dependencies(schema);
+        routine.referencedOids().stream().filter(oid -> oid != 0).forEach(found::add);
+        routine.parameters()
+                .forEach(parameter -> found.targets.addAll(of(parameter.defaultSql(), schema)));
+        if (routine.body() instanceof RoutineDescriptor.Standard body) {
+            body.uses().forEach(use -> found.targets.add(new Target(use.object(), use.column())));
+        }
+        return found.targets;
     }
 
     /// Whether the query depends on the target. DROP asks this of every view, so the text is parsed only if
@@ -107,6 +127,8 @@ public final class Dependencies {
             }
         } else if (form instanceof BoundSql.CompositeRow row) {
             add(row.typeOid());
+        } else if (form instanceof BoundSql.RoutineCall call) {
+            add(call.oid());
         } else if (node instanceof Expression.FunctionCall call) {
             DatabaseDescriptor.Extension extension =
                     AvailableExtension.providing(call.name().parts(), schema);

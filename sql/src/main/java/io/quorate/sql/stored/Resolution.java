@@ -3,6 +3,7 @@ package io.quorate.sql.stored;
 import io.quorate.common.check.Check;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
@@ -34,6 +35,7 @@ public final class Resolution {
     final Map<Node, String> outputNames = new IdentityHashMap<>();
     final Map<Node, RangeEntry> entries = new IdentityHashMap<>();
     final Map<Node, Relation> relations = new IdentityHashMap<>();
+    final Map<Node, RoutineDescriptor> routines = new IdentityHashMap<>();
     final Map<Node, List<Name>> joinColumns = new IdentityHashMap<>();
     final Map<Node, Integer> firstColumns = new IdentityHashMap<>();
     final Map<Node, Compound.Row> expandedRows = new IdentityHashMap<>();
@@ -73,7 +75,8 @@ public final class Resolution {
 
     public void field(Expression.Accessor.Field access, SqlType of) {
         for (SqlType.Field field : of.fields()) {
-            if (field.name().equals(access.name())) {
+            // The fields of a function's output parameters have no type to be numbered in.
+            if (field.name().equals(access.name()) && !of.sameTypeAs(SqlType.RECORD)) {
                 fields.put(access, new BoundSql.FieldId(of.oid(), field.number()));
             }
         }
@@ -99,6 +102,10 @@ public final class Resolution {
 
     public void relation(TableReference reference, Relation relation) {
         relations.put(reference, relation);
+    }
+
+    public void routine(Expression.FunctionCall call, RoutineDescriptor routine) {
+        routines.put(call, routine);
     }
 
     /// The columns that a NATURAL join compares.

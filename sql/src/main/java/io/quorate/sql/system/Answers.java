@@ -4,6 +4,8 @@ import io.quorate.common.check.Check;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.ColumnDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -15,6 +17,7 @@ import io.quorate.sql.system.pgcatalog.Definitions;
 import io.quorate.sql.system.pgcatalog.Descriptions;
 import io.quorate.sql.system.pgcatalog.ObjectIndex;
 import io.quorate.sql.system.pgcatalog.PartitionFamily;
+import io.quorate.sql.system.pgcatalog.RoutineText;
 import io.quorate.sql.type.ObjectNames;
 import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
@@ -27,6 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// called with a null argument.
 record Answers(CatalogNames names, Definitions definitions) {
     @Nullable Object call(String function, @Nullable Object[] arguments) {
+        RoutineDescriptor routine =
+                function.startsWith("pg_get_function") || function.equals("pg_function_is_visible")
+                        ? names.schema().routine(oid(arguments))
+                        : null;
+        if (routine != null) {
+            return ofRoutine(function, routine);
+        }
         return switch (function) {
             case "pg_table_is_visible" -> isTableVisible(oid(arguments));
             case "pg_type_is_visible" -> isTypeVisible((int) oid(arguments));
@@ -83,6 +93,20 @@ record Answers(CatalogNames names, Definitions definitions) {
             case "pg_partition_tree" -> PartitionFamily.tree(names.schema(), oid(arguments));
             case "pg_tablespace_location" -> "";
             case "pg_get_keywords" -> Words.all().stream().map(Answers::keyword).iterator();
+            default -> absent(function);
+        };
+    }
+
+    private @Nullable Object ofRoutine(String function, RoutineDescriptor routine) {
+        RoutineText text = new RoutineText(routine, definitions);
+        return switch (function) {
+            case "pg_function_is_visible" ->
+                    RoutineTypes.isVisible(routine, names.schema(), names.searchPath());
+            case "pg_get_functiondef" -> text.definition();
+            case "pg_get_function_sqlbody" -> text.standardBody();
+            case "pg_get_function_result" -> text.result();
+            case "pg_get_function_arguments" -> text.arguments(true);
+            case "pg_get_function_identity_arguments" -> text.arguments(false);
             default -> absent(function);
         };
     }

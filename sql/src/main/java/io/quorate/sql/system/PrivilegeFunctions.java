@@ -15,6 +15,7 @@ import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor.Grant;
 import io.quorate.sql.catalog.RightsDescriptor.Kind;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SystemView;
@@ -87,8 +88,9 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
                 yield database == null ? null : (Object) on(who, Securable.of(database), wanted);
             }
             case "type" -> onType(who, oid(SqlType.REGTYPE, object), wanted);
-            // Functions, languages and tablespaces are all built in.
-            case "function" -> onBuiltIn(who, Set.of(Right.EXECUTE), Right.EXECUTE, wanted);
+            case "function" -> onRoutine(who, oid(SqlType.REGPROCEDURE, object), wanted);
+            // Languages and tablespaces are all built in.
+
             case "language" -> onBuiltIn(who, Set.of(Right.USAGE), Right.USAGE, wanted);
             case "tablespace" -> onBuiltIn(who, Set.of(Right.CREATE), null, wanted);
             default -> throw Check.unreachable("no such inquiry is registered: " + function);
@@ -176,6 +178,16 @@ public record PrivilegeFunctions(Schema schema, ObjectNames names, Principal ask
         return namespace == null
                 ? onBuiltIn(who, Kind.SCHEMA.rights(), Right.USAGE, wanted)
                 : on(who, Securable.of(namespace), wanted);
+    }
+
+    private @Nullable Boolean onRoutine(Principal who, long oid, String wanted) {
+        RoutineDescriptor routine = schema.routine(oid);
+        if (routine != null) {
+            return on(who, Securable.of(routine), wanted);
+        }
+        return oid >= Oids.FIRST_ASSIGNED
+                ? null
+                : (Boolean) onBuiltIn(who, Kind.FUNCTION.rights(), Right.EXECUTE, wanted);
     }
 
     private @Nullable Boolean onType(Principal who, long oid, String wanted) {

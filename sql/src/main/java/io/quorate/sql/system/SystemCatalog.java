@@ -8,6 +8,7 @@ import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.session.service.CatalogFunctions;
 import io.quorate.sql.system.informationschema.InformationColumns;
 import io.quorate.sql.system.informationschema.InformationPrivileges;
+import io.quorate.sql.system.informationschema.InformationRoutines;
 import io.quorate.sql.system.informationschema.InformationSchema;
 import io.quorate.sql.system.pgcatalog.CatalogNames;
 import io.quorate.sql.system.pgcatalog.ClassFamily;
@@ -101,6 +102,7 @@ public final class SystemCatalog {
         new InformationSchema(shapes).register(contents);
         new InformationColumns(shapes).register(contents);
         InformationPrivileges.register(contents);
+        InformationRoutines.register(contents);
         shapes.forEach(shape -> add(contents.view(shape)));
         more.forEach(this::add);
         contents.checkAllUsed();

@@ -117,6 +117,12 @@ final class TestContext implements CallContext, CatalogLookup {
     }
 
     @Override
+    public @Nullable Object callRoutine(
+            int oid, Signature signature, @Nullable Object[] arguments) {
+        throw new UnsupportedOperationException("routines need a session");
+    }
+
+    @Override
     public LockCalls locks() {
         throw new UnsupportedOperationException();
     }

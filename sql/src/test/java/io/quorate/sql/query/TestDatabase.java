@@ -23,6 +23,7 @@ import io.quorate.sql.exec.spill.Workspace;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LockCalls;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.lock.model.LockListing;
 import io.quorate.sql.optimize.Planner;
@@ -230,6 +231,12 @@ final class TestDatabase {
         @Override
         public void sendNotification(String channel, String payload) {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public @Nullable Object callRoutine(
+                int oid, Signature signature, @Nullable Object[] arguments) {
+            throw new UnsupportedOperationException("routines need a session");
         }
 
         @Override

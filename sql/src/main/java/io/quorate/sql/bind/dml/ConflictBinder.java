@@ -166,13 +166,17 @@ final class ConflictBinder {
         Scope names = targetScope(alias);
         for (IndexElement element : target.elements()) {
             refuseOrder(element);
-            wanted.add(tableExpressions.ofIndex(element.expression(), false, names));
+            wanted.add(
+                    binding.asNewDefinition(
+                            () -> tableExpressions.ofIndex(element.expression(), false, names)));
         }
         Expression where = target.where();
         List<Expr> given =
                 where == null
                         ? List.of()
-                        : Exprs.conjuncts(tableExpressions.ofIndex(where, false, names));
+                        : Exprs.conjuncts(
+                                binding.asNewDefinition(
+                                        () -> tableExpressions.ofIndex(where, false, names)));
         Map<Integer, Expr> hidden = new HashMap<>();
         for (Assignment each : tableExpressions.generatedOf(table)) {
             if (table.columns().get(each.position()).isHidden()) {

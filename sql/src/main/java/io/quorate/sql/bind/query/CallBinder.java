@@ -7,20 +7,28 @@ import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.OrderedSets;
 import io.quorate.sql.bind.resolve.Sorting;
+import io.quorate.sql.bind.routine.Inlining;
+import io.quorate.sql.bind.routine.RoutineCalls;
+import io.quorate.sql.bind.routine.Subexpressions;
+import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Grouping;
 import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
 import io.quorate.sql.bind.scope.SetFunctions;
 import io.quorate.sql.bind.scope.Windowing;
 import io.quorate.sql.catalog.AvailableExtension;
 import io.quorate.sql.catalog.DatabaseDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.Parameters;
 import io.quorate.sql.function.ResolvedAggregate;
 import io.quorate.sql.function.ResolvedFunction;
 import io.quorate.sql.function.ResolvedRoutine;
 import io.quorate.sql.function.ResolvedWindow;
 import io.quorate.sql.function.WrittenArguments;
+import io.quorate.sql.function.resolve.Functions;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.SortItem;
 import io.quorate.sql.type.CastContext;
@@ -31,7 +39,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Binds calls of functions and aggregates.
-final class CallBinder {
+final class CallBinder implements Subexpressions {
     private final ExpressionBinder expressions;
     private final Coercer coercer;
 
@@ -40,19 +48,82 @@ final class CallBinder {
         this.coercer = coercer;
     }
 
-    Expr bind(Expression.FunctionCall call) {
-        refuseUnsupported(call);
-        int position = call.position();
-        OrderedSets.refuseHypothetical(call);
+    /// @param oid of the user's routine that a stored definition calls; 0 to go by the name
+    Expr bind(Expression.FunctionCall call, long oid) {
+        Binding binding = expressions.binding();
+        List<RoutineDescriptor> candidates =
+                RoutineCalls.candidates(call, oid, binding, expressions.place());
+        if (candidates.isEmpty()) {
+            OrderedSets.refuseHypothetical(call);
+        } else if (call.arguments().stream().anyMatch(this::isOutputMarker)) {
+            return bind(withoutOutputMarkers(call), oid);
+        }
+        ExpressionBinder ofArguments =
+                expressions.place() == Place.CALL
+                        ? expressions.at(Place.CALL_ARGUMENT)
+                        : expressions;
         // The arguments are bound as those of a function first: only resolution tells.
         List<Expr> arguments = new ArrayList<>();
         for (Expression.Argument argument : call.arguments()) {
-            arguments.add(expressions.bind(argument.value()));
+            arguments.add(ofArguments.bind(argument.value()));
         }
         for (SortItem item : call.withinGroup()) {
             arguments.add(expressions.at(Place.AGGREGATE).bind(item.expression()));
         }
         WrittenArguments written = written(call, arguments);
+        RoutineCalls.Found found =
+                candidates.isEmpty()
+                        ? null
+                        : new RoutineCalls(binding, this, call, expressions.place())
+                                .resolve(
+                                        candidates,
+                                        oid == 0 && mayBeBuiltIn(call) && !lacksExtension(call),
+                                        oid == 0,
+                                        written,
+                                        arguments);
+        if (found == null) {
+            return builtIn(call, written, arguments);
+        }
+        Expr bound = resolved(call, found.routine(), found.arguments());
+        return bound instanceof Expr.Call plain && expressions.place() != Place.FROM
+                ? Inlining.inlined(found.descriptor(), plain, binding, this)
+                : bound;
+    }
+
+    @Override
+    public Expr bind(Binding binding, Scope scope, Place place, Expression expression) {
+        return new ExpressionBinder(binding, scope, place).bind(expression);
+    }
+
+    @Override
+    public Expr checked(Expr value, TypeDescriptor.DomainType domain) {
+        return new Domains(expressions.binding()).checked(value, domain);
+    }
+
+    /// JDBC passes a parameter of type `void` for each output of a function.
+    private boolean isOutputMarker(Expression.Argument argument) {
+        return argument.value() instanceof Expression.Parameter parameter
+                && expressions.bind(parameter).type().equals(SqlType.VOID);
+    }
+
+    private Expression.FunctionCall withoutOutputMarkers(Expression.FunctionCall call) {
+        return new Expression.FunctionCall(
+                call.name(),
+                call.arguments().stream().filter(each -> !isOutputMarker(each)).toList(),
+                call.distinct(),
+                call.star(),
+                call.orderBy(),
+                call.withinGroup(),
+                call.filter(),
+                call.over(),
+                call.syntax(),
+                call.position());
+    }
+
+    private Expr builtIn(
+            Expression.FunctionCall call, WrittenArguments written, List<Expr> arguments) {
+        int position = call.position();
+        requireBuiltInSchema(call, written);
         requireExtension(call, written);
         ResolvedRoutine routine =
                 coercer.resolved(
@@ -75,6 +146,15 @@ final class CallBinder {
                                 arranged(routine, written, arguments),
                                 routine.argumentTypes(),
                                 position);
+        if (expressions.place() == Place.CALL) {
+            throw RoutineCalls.notProcedure(call, written);
+        }
+        return resolved(call, routine, coerced);
+    }
+
+    private Expr resolved(
+            Expression.FunctionCall call, ResolvedRoutine routine, List<Expr> coerced) {
+        int position = call.position();
         OrderedSets.check(call, routine);
         if (call.over() != null) {
             return new WindowCallBinder(expressions).bind(call, call.over(), routine, coerced);
@@ -98,6 +178,7 @@ final class CallBinder {
                             position);
                 }
                 if (function.function().resultType().equals(SqlType.RECORD)
+                        && !Callee.of(function).isUserDefined()
                         && expressions.place() != Place.FROM) {
                     throw Errors.error(
                                     ErrorCode.FEATURE_NOT_SUPPORTED,
@@ -115,7 +196,7 @@ final class CallBinder {
             case ResolvedRoutine.TypeConversion conversion -> {
                 requirePlain(call);
                 yield coercer.to(
-                        arguments.getFirst(),
+                        coerced.getFirst(),
                         conversion.resultType(),
                         CastContext.EXPLICIT,
                         position);
@@ -157,9 +238,7 @@ final class CallBinder {
     /// Unlike in PostgreSQL, the extension's schema need not be on the search path.
     private void requireExtension(Expression.FunctionCall call, WrittenArguments written) {
         AvailableExtension needed = AvailableExtension.neededBy(call.name().parts());
-        if (needed != null
-                && expressions.binding().context().schema().database().extension(needed.sqlName())
-                        == null) {
+        if (needed != null && lacksExtension(call)) {
             String types =
                     written.types().stream().map(SqlType::format).collect(Collectors.joining(", "));
             throw Errors.error(
@@ -172,6 +251,13 @@ final class CallBinder {
                             call.position())
                     .withHint("Run CREATE EXTENSION \"" + needed.sqlName() + "\" first.");
         }
+    }
+
+    private boolean lacksExtension(Expression.FunctionCall call) {
+        AvailableExtension needed = AvailableExtension.neededBy(call.name().parts());
+        return needed != null
+                && expressions.binding().context().schema().database().extension(needed.sqlName())
+                        == null;
     }
 
     private static WrittenArguments written(Expression.FunctionCall call, List<Expr> arguments) {
@@ -223,20 +309,30 @@ final class CallBinder {
         return arranged;
     }
 
-    private void refuseUnsupported(Expression.FunctionCall call) {
-        int position = call.position();
+    private boolean mayBeBuiltIn(Expression.FunctionCall call) {
         List<String> schema = call.name().qualifier();
         boolean known =
                 schema.isEmpty()
                         || schema.equals(List.of("pg_catalog"))
                         || schema.equals(List.of("information_schema"))
                                 && call.name().last().startsWith("_pg_");
-        if (!known && !isInExtensionSchema(call)) {
-            throw Errors.error(
-                    ErrorCode.UNDEFINED_FUNCTION,
-                    "function " + String.join(".", call.name().parts()) + "() does not exist",
-                    position);
+        return known || isInExtensionSchema(call);
+    }
+
+    private void requireBuiltInSchema(Expression.FunctionCall call, WrittenArguments written) {
+        if (mayBeBuiltIn(call)) {
+            return;
         }
+        String schema = call.name().qualifier().getLast();
+        if (!Schema.isTemporary(schema)
+                && !expressions.binding().context().schema().hasNamespace(schema)) {
+            throw Errors.error(
+                    ErrorCode.INVALID_SCHEMA_NAME,
+                    "schema \"" + schema + "\" does not exist",
+                    call.position());
+        }
+        throw Functions.noChoice(String.join(".", call.name().parts()), written, false)
+                .withPosition(call.position());
     }
 
     /// 42809 for what only aggregates take.

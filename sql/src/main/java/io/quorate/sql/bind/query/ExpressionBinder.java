@@ -80,7 +80,7 @@ public final class ExpressionBinder {
 
     /// For a subquery; 0A000 where there must be none.
     public QueryBinder subqueries(int position) {
-        if (place.isDefinition()) {
+        if (place.isDefinition() || place == Place.CALL_ARGUMENT) {
             String one = place.name().substring(0, place.name().length() - 1);
             throw Errors.error(
                     ErrorCode.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + one, position);
@@ -174,7 +174,13 @@ public final class ExpressionBinder {
 
     private Expr call(Expression.FunctionCall call) {
         return switch (BoundSql.read(call)) {
-            case null -> calls.bind(call);
+            case null -> calls.bind(call, 0);
+            case BoundSql.RoutineCall routine -> {
+                Expr bound = calls.bind(routine.call(), routine.oid());
+                binding.record(found -> found.bound(routine.call(), bound));
+                binding.declare(call, binding.declaredType(routine.call()));
+                yield bound;
+            }
             case BoundSql.Value value -> value.decode(binding.context().schema());
             case BoundSql.CompositeRow row -> bind(row.row(binding.context().schema()));
             case BoundSql.OwnRow _ -> rows.wholeRow(scope.tables().getFirst(), call);

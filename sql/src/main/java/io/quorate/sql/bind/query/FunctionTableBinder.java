@@ -11,11 +11,13 @@ import io.quorate.sql.bind.resolve.Coercer;
 import io.quorate.sql.bind.resolve.FieldAccess;
 import io.quorate.sql.bind.resolve.OutputNames;
 import io.quorate.sql.bind.resolve.TypeBinder;
+import io.quorate.sql.bind.routine.RoutineCalls;
 import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.BoundRel;
 import io.quorate.sql.bind.scope.Errors;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.TypeDescriptor.DomainType;
 import io.quorate.sql.function.SqlFunction;
@@ -151,6 +153,15 @@ final class FunctionTableBinder {
                         .settled(expressions.bind(function.call()), function.position());
         boolean undefined =
                 call.type().sameTypeAs(SqlType.RECORD) && RowTypes.fieldsOf(call.type()) == null;
+        if (!function.columns().isEmpty() && !call.type().fields().isEmpty()) {
+            throw Errors.error(
+                    ErrorCode.SYNTAX_ERROR,
+                    "a column definition list is redundant for a function "
+                            + (call.type().sameTypeAs(SqlType.RECORD)
+                                    ? "with OUT parameters"
+                                    : "returning a named composite type"),
+                    function.position());
+        }
         if (undefined == function.columns().isEmpty()) {
             throw Errors.error(
                     ErrorCode.SYNTAX_ERROR,
@@ -159,7 +170,20 @@ final class FunctionTableBinder {
                             + " for functions returning \"record\"",
                     function.position());
         }
-        return call;
+        if (!undefined
+                || !(call instanceof Expr.Call routine)
+                || !routine.callee().isUserDefined()) {
+            return call;
+        }
+        List<SqlType.Field> fields = new ArrayList<>();
+        for (TableExpression.ColumnType column : function.columns()) {
+            fields.add(
+                    new SqlType.Field(
+                            fields.size() + 1,
+                            column.name().text(),
+                            expressions.type(column.type())));
+        }
+        return RoutineCalls.returning(routine, fields, binding.context().schema());
     }
 
     /// Adds the columns of a column definition list.
@@ -208,6 +232,15 @@ final class FunctionTableBinder {
                 && binding.functions().byOid(each.callee().oid()) instanceof SqlFunction function
                 && function.parameters().output() != null) {
             return function.parameters().output();
+        }
+        RoutineDescriptor routine =
+                call instanceof Expr.Call each && each.callee().isUserDefined()
+                        ? binding.context().schema().routine(each.callee().oid())
+                        : null;
+        if (routine != null
+                && routine.outputs().size() == 1
+                && !routine.outputs().getFirst().name().isEmpty()) {
+            return routine.outputs().getFirst().name();
         }
         return otherwise;
     }

@@ -4,6 +4,7 @@ import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Condition;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.stored.BoundSql;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,13 @@ public final class OutputNames {
             case Expression.Star star ->
                     star.qualifier().isEmpty() ? null : strong(star.qualifier().getLast());
             case Expression.Indirection indirection -> indirection(indirection);
-            case Expression.FunctionCall call -> strong(call.name().last());
+            case Expression.FunctionCall call ->
+                    strong(
+                            (BoundSql.read(call) instanceof BoundSql.RoutineCall bound
+                                            ? bound.call()
+                                            : call)
+                                    .name()
+                                    .last());
             case Expression.Cast cast -> {
                 Figured inner = figure(cast.operand());
                 yield inner != null && inner.strong()

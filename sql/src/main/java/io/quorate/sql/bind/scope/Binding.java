@@ -10,6 +10,7 @@ import io.quorate.sql.algebra.DeclaredType;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor.Right;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.function.resolve.Functions;
@@ -22,6 +23,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the binders of one statement share. For one thread.
@@ -49,6 +52,11 @@ public final class Binding {
     private long expressions;
     private boolean exposesRowKeys;
     private boolean readsOlderText;
+    private boolean bindsNewDefinition;
+
+    /// The routines whose bodies are being bound in place of their calls.
+    private List<Long> inlined = List.of();
+
     private @Nullable With statementWith;
     private @Nullable Changes changes;
 
@@ -86,6 +94,28 @@ public final class Binding {
         this.view = view;
         this.outer = outer;
         this.privileges = outer.privileges;
+    }
+
+    /// For the body of a routine that is inlined. Its names are resolved along the statement's search path, even inside a view.
+    private Binding(Binding caller, long routine) {
+        Binding statement = caller.statement();
+        this.functions = caller.functions;
+        this.context = statement.context;
+        this.parameters = new ParameterTypes(List.of());
+        this.literals = OpenLiterals.none();
+        this.view = null;
+        this.outer = caller;
+        this.privileges = caller.privileges;
+        this.inlined = Stream.concat(caller.inlined.stream(), Stream.of(routine)).toList();
+    }
+
+    public Binding ofInlined(RoutineDescriptor routine) {
+        return new Binding(this, routine.oid());
+    }
+
+    /// The oids of the routines in whose bodies it is.
+    public List<Long> inlined() {
+        return inlined;
     }
 
     /// 42P17 where the view is inside itself.
@@ -128,7 +158,32 @@ public final class Binding {
 
     /// Whether the text comes from the catalog, where it must mean what it did when it was stored.
     public boolean readsStoredQuery() {
-        return outer != null || readsOlderText;
+        return (outer != null && inlined.isEmpty()) || readsOlderText;
+    }
+
+    /// Binds a default, check or index expression as a client wrote it.
+    public <T> T asNewDefinition(Supplier<T> work) {
+        boolean before = bindsNewDefinition;
+        bindsNewDefinition = true;
+        try {
+            return work.get();
+        } finally {
+            bindsNewDefinition = before;
+        }
+    }
+
+    /// Whether a name at this place may mean a user's routine. Stored definitions call those by oid, so that a later
+    /// routine cannot take over their calls of built-in ones.
+    public boolean findsRoutinesAt(Place place) {
+        return !readsStoredQuery()
+                && (bindsNewDefinition || !place.isDefinition() || place == Place.TRANSFORM);
+    }
+
+    /// Notes that the statement calls a user's routine.
+    ///
+    /// @param isNamed whether it was found by its name
+    public void calls(RoutineDescriptor routine, boolean isNamed) {
+        privileges.call(routine, isNamed);
     }
 
     public void recordIn(@Nullable Resolution target) {

@@ -28,6 +28,11 @@ public record Place(String name, boolean aggregates, boolean sets, boolean windo
     public static final Place INDEX_PREDICATE = new Place("index predicates", false, false, false);
     public static final Place INDEX = new Place("index expressions", false, false, false);
     public static final Place TRANSFORM = new Place("transform expressions", false, false, false);
+
+    /// The call of a CALL statement, which must be of a procedure.
+    public static final Place CALL = new Place("CALL", false, false, false);
+
+    public static final Place CALL_ARGUMENT = new Place("CALL arguments", false, false, false);
     public static final Place AGGREGATE =
             new Place("aggregate function calls", false, false, false);
     public static final Place FILTER = new Place("FILTER", false, false, false);

@@ -88,6 +88,10 @@ public record CatalogSize(@Nullable Catalog catalog, long definitionBytes, long 
                 + growth(before.types(), after.types(), type -> encoded(TypeCodec.write(type)))
                 + growth(before.tables(), after.tables(), CatalogSize::of)
                 + growth(before.views(), after.views(), CatalogSize::of)
+                + growth(
+                        before.routines(),
+                        after.routines(),
+                        routine -> encoded(RoutineCodec.write(routine)))
                 + growth(before.roles(), after.roles(), role -> encoded(RoleCodec.write(role)))
                 + growth(before.rights(), after.rights(), CatalogSize::of)
                 + growth(

@@ -23,6 +23,10 @@ public final class DescriptorSizes {
                         before.sequences(),
                         after.sequences(),
                         sequence -> DescriptorCodec.write(sequence).length())
+                + added(
+                        before.routines(),
+                        after.routines(),
+                        routine -> RoutineCodec.write(routine).length())
                 + added(before.comments(), after.comments(), String::length);
     }
 

@@ -21,6 +21,7 @@ enum CatalogRow {
     ROLES("mr"),
     SEQUENCES("ms"),
     TABLES("mt"),
+    ROUTINES("mu"),
     VIEWS("mw"),
     TYPES("my");
 

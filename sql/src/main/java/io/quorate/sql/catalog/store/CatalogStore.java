@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Descriptors in the key space, under `m`: the schema's version, then one key per database, namespace, type, table,
-/// sequence, view, comment and role, and per object with rights of its own. Every change of the schema writes
+/// sequence, view, routine, comment and role, and per object with rights of its own. Every change of the schema writes
 /// the version too, and which keys it changed.
 public final class CatalogStore {
     static final ByteSlice VERSION_KEY = ByteSlice.utf8("mv");

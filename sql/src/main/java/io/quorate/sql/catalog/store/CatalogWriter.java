@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.DatabaseDescriptor;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -17,6 +18,7 @@ import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.DatabaseCodec;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
+import io.quorate.sql.catalog.codec.RoutineCodec;
 import io.quorate.sql.catalog.codec.TypeCodec;
 import io.quorate.txn.api.Transaction;
 import java.util.ArrayList;
@@ -66,6 +68,7 @@ public final class CatalogWriter {
         objects.tables().values().forEach(this::put);
         objects.sequences().values().forEach(this::put);
         objects.views().values().forEach(this::put);
+        objects.routines().values().forEach(this::put);
         objects.rights().values().forEach(this::put);
         objects.comments().forEach(this::putComment);
     }
@@ -108,6 +111,14 @@ public final class CatalogWriter {
 
     public void remove(ViewDescriptor view) {
         write(CatalogRow.VIEWS.key(view.oid()), null);
+    }
+
+    public void put(RoutineDescriptor routine) {
+        write(CatalogRow.ROUTINES.key(routine.oid()), RoutineCodec.write(routine));
+    }
+
+    public void remove(RoutineDescriptor routine) {
+        write(CatalogRow.ROUTINES.key(routine.oid()), null);
     }
 
     public void put(RoleDescriptor role) {

@@ -6,6 +6,7 @@ import io.quorate.sql.catalog.CommentTarget;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -13,6 +14,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.ViewDescriptor;
 import io.quorate.sql.catalog.codec.DescriptorCodec;
 import io.quorate.sql.catalog.codec.RoleCodec;
+import io.quorate.sql.catalog.codec.RoutineCodec;
 import io.quorate.sql.catalog.codec.TypeCodec;
 import io.quorate.sql.catalog.map.PersistentTreeMap;
 import java.util.Map;
@@ -26,6 +28,7 @@ final class StoredObjects {
     private PersistentTreeMap<Long, TableDescriptor> tables;
     private PersistentTreeMap<Long, SequenceDescriptor> sequences;
     private PersistentTreeMap<Long, ViewDescriptor> views;
+    private PersistentTreeMap<Long, RoutineDescriptor> routines;
     private PersistentTreeMap<CommentTarget, String> comments;
     private PersistentTreeMap<Long, RoleDescriptor> roles;
     private PersistentTreeMap<Long, RightsDescriptor> rights;
@@ -42,6 +45,7 @@ final class StoredObjects {
         tables = known.tables();
         sequences = known.sequences();
         views = known.views();
+        routines = known.routines();
         comments = known.comments();
         roles = known.roles();
         rights = known.rights();
@@ -91,6 +95,14 @@ final class StoredObjects {
                             CatalogRow.VIEWS.oid(key),
                             value,
                             DescriptorCodec::readView);
+        } else if (CatalogRow.ROUTINES.has(key)) {
+            routines =
+                    set(
+                            routines,
+                            similar.routines(),
+                            CatalogRow.ROUTINES.oid(key),
+                            value,
+                            RoutineCodec::read);
         } else if (CatalogRow.ROLES.has(key)) {
             roles =
                     set(
@@ -132,6 +144,7 @@ final class StoredObjects {
                 .withTables(tables)
                 .withSequences(sequences)
                 .withViews(views)
+                .withRoutines(routines)
                 .withComments(comments)
                 .withRoles(roles)
                 .withRights(rights);

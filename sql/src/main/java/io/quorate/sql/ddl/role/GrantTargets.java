@@ -113,11 +113,17 @@ final class GrantTargets {
                     switch (statement.kind()) {
                         case TABLE -> Kind.TABLE;
                         case SEQUENCE -> Kind.SEQUENCE;
+                        case FUNCTION, PROCEDURE, ROUTINE -> Kind.FUNCTION;
                         default -> throw unsupported(statement.kind(), statement.position());
                     };
             DdlErrors.requireSchema(name.last(), schema, 0);
             Securable.all(schema).stream()
                     .filter(each -> each.kind() == kind && each.namespace().equals(name.last()))
+                    .filter(each ->
+                            kind != Kind.FUNCTION
+                                    || statement.kind() == ObjectKind.ROUTINE
+                                    || each.noun().equals("procedure")
+                                            == (statement.kind() == ObjectKind.PROCEDURE))
                     .forEach(objects::add);
         }
         return objects;

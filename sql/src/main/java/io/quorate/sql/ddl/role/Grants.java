@@ -20,19 +20,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// One GRANT or REVOKE of privileges. A role grants what it holds WITH GRANT OPTION, and revokes what it granted.
-final class Grants {
+public final class Grants {
     private final GrantRights statement;
     private final DdlSession session;
 
-    Grants(GrantRights statement, DdlSession session) {
+    public Grants(GrantRights statement, DdlSession session) {
         this.statement = statement;
         this.session = session;
     }
 
     void run() {
+        run(GrantTargets.objects(statement, session));
+    }
+
+    /// @param objects what the statement names
+    public void run(List<Securable> objects) {
         SchemaTransaction changes = session.changes();
         List<Long> grantees = GrantTargets.grantees(statement, session);
-        for (Securable object : GrantTargets.objects(statement, session)) {
+        for (Securable object : objects) {
             Schema schema = changes.known();
             long owner = Acls.owner(schema, object.oid());
             List<Grant> before = Acls.grants(schema, object);

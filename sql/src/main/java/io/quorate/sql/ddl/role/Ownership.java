@@ -18,6 +18,7 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -91,7 +93,7 @@ public final class Ownership {
             case SCHEMA ->
                     schema.namespaces().stream().anyMatch(namespace -> namespace.oid() == oid);
             case DATABASE -> schema.catalog().database(oid) != null;
-            case FUNCTION -> true;
+            case FUNCTION -> schema.routine(oid) != null;
         };
     }
 
@@ -183,6 +185,7 @@ public final class Ownership {
             RoleStatement.Owned statement,
             Consumer<ObjectStatement.Drop> drop,
             DdlSession session) {
+        dropOwnedRoutines(role, statement.cascade(), session);
         for (String noun : DROP_ORDER) {
             Schema schema = session.changes().known();
             List<Securable> objects =
@@ -216,6 +219,21 @@ public final class Ownership {
                                 statement.position()));
             }
         }
+    }
+
+    /// The role's other objects are dropped next, so they may depend on its routines.
+    private static void dropOwnedRoutines(
+            RoleDescriptor role, boolean cascade, DdlSession session) {
+        Schema schema = session.changes().known();
+        List<Securable> owned = ownedBy(role, schema);
+        Dependents dependents = new Dependents(session);
+        owned.forEach(object -> dependents.going(object.oid()));
+        dependents.dropRoutines(
+                owned.stream()
+                        .map(object -> schema.routine(object.oid()))
+                        .filter(Objects::nonNull)
+                        .toList(),
+                cascade);
     }
 
     private static void revokeAll(long role, DdlSession session) {

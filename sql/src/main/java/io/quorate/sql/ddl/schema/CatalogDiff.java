@@ -9,6 +9,7 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.PartitionIndex;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -129,6 +130,7 @@ final class CatalogDiff {
         compare(TABLE, old.tables(), now.tables(), this::table);
         compare("sequence", old.sequences(), now.sequences(), this::sequence);
         compare("view", old.views(), now.views(), this::view);
+        compare("routine", old.routines(), now.routines(), this::routine);
         compare("comment", old.comments(), now.comments(), (target, _) -> comment(target));
         compare(ROLE, old.roles(), now.roles(), this::role);
         compare("privileges", old.rights(), now.rights(), this::rights);
@@ -264,6 +266,26 @@ final class CatalogDiff {
         add(traits, oid, view.schema(), view.name());
         view.columns().forEach(column -> depend(traits, column.type()));
         traits.targets().addAll(Dependencies.of(view.query(), after.schema(scope)));
+        return traits;
+    }
+
+    /// A new body leaves the shape alone.
+    private Traits routine(long oid, RoutineDescriptor routine) {
+        Traits traits =
+                new Traits(
+                        List.of(
+                                routine.schema(),
+                                routine.name(),
+                                routine.attributes().volatility()));
+        traits.oids().add(oid);
+        traits.names()
+                .add(
+                        Footprint.row(
+                                "routine name",
+                                scope,
+                                routine.schema() + "." + routine.name() + routine.inputTypes()));
+        traits.needs().add(schemaName(routine.schema()));
+        traits.targets().addAll(Dependencies.of(routine, after.schema(scope)));
         return traits;
     }
 

@@ -6,6 +6,8 @@ import io.quorate.sql.activity.IndexProgress;
 import io.quorate.sql.bind.DefinitionBinder;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
@@ -51,6 +53,11 @@ public interface DdlSession {
     /// A relation as messages call it: `view v`.
     default String described(Relation relation) {
         return relation.kind() + " " + shown(relation);
+    }
+
+    /// A routine as messages about dependencies call it, whatever its kind: `function f(integer)`.
+    default String described(RoutineDescriptor routine) {
+        return "function " + RoutineTypes.signature(routine, changes().known(), searchPath());
     }
 
     /// The schema for new objects.

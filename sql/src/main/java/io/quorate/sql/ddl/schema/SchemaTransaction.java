@@ -12,6 +12,7 @@ import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
 import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SchemaObjects;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -545,6 +546,14 @@ public final class SchemaTransaction {
 
     public void remove(ViewDescriptor view) {
         change(view.schema(), out -> out.remove(view), objects -> objects.without(view));
+    }
+
+    public void put(RoutineDescriptor routine) {
+        change(routine.schema(), out -> out.put(routine), objects -> objects.with(routine));
+    }
+
+    public void remove(RoutineDescriptor routine) {
+        change(routine.schema(), out -> out.remove(routine), objects -> objects.without(routine));
     }
 
     public void put(RoleDescriptor role) {

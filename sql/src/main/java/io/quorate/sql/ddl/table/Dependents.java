@@ -5,9 +5,12 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Derived;
 import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
+import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.ViewDependencies;
@@ -30,6 +33,7 @@ public final class Dependents {
     private final List<String> reasons = new ArrayList<>();
     private final List<Schema.Reference> references = new ArrayList<>();
     private final List<Derived> views = new ArrayList<>();
+    private final List<RoutineDescriptor> routines = new ArrayList<>();
 
     private final List<ExpressionUse> expressions = new ArrayList<>();
     private final Set<Dependencies.Target> targets = new LinkedHashSet<>();
@@ -52,7 +56,7 @@ public final class Dependents {
         goingColumns.computeIfAbsent(table.oid(), _ -> new HashSet<>()).add(column);
     }
 
-    /// Adds the stored expressions and views that use an object, and whatever uses those views.
+    /// Adds the stored expressions, views and routines that use an object, and whatever uses those.
     ///
     /// @param column the number of a column or attribute; 0 for the object itself
     public void addUsers(long oid, int column, String on) {
@@ -65,6 +69,35 @@ public final class Dependents {
             }
         }
         ViewDependencies.readersOf(oid, column, schema).forEach(view -> add(view, on));
+        for (RoutineDescriptor routine : routinesUsing(target, schema)) {
+            add(routine, column == 0 ? typeIn(routine, oid, on) : on);
+        }
+    }
+
+    /// The type by which a routine's signature uses an object, if it does.
+    private String typeIn(RoutineDescriptor routine, long oid, String otherwise) {
+        for (long used : routine.referencedOids()) {
+            TypeDescriptor element = schema.typeOfElements(used);
+            if (schema.routine(used) == null && (element == null ? used : element.oid()) == oid) {
+                return "type " + RoutineTypes.format(used, schema, session.searchPath());
+            }
+        }
+        return otherwise;
+    }
+
+    private static List<RoutineDescriptor> routinesUsing(
+            Dependencies.Target target, Schema schema) {
+        return schema.mentioning(target.oid(), RoutineDescriptor.class).stream()
+                .filter(routine -> Dependencies.of(routine, schema).contains(target))
+                .toList();
+    }
+
+    public void add(RoutineDescriptor routine, String on) {
+        if (goingObjects.add(routine.oid())) {
+            routines.add(routine);
+            note(session.described(routine), on);
+            addUsers(routine.oid(), 0, session.described(routine));
+        }
     }
 
     /// Adds the users of the sequences that a column owns; with 0, of those of all columns.
@@ -101,6 +134,9 @@ public final class Dependents {
             missed |=
                     ViewDependencies.readersOf(target.oid(), target.column(), now).stream()
                             .anyMatch(view -> !goingObjects.contains(view.oid()));
+            missed |=
+                    routinesUsing(target, now).stream()
+                            .anyMatch(routine -> !goingObjects.contains(routine.oid()));
         }
         if (missed) {
             throw new QuorateException(
@@ -201,6 +237,18 @@ public final class Dependents {
         }
         views.forEach(view -> changes.remove(view.relation()));
         expressions.forEach(use -> use.drop().run());
+        routines.forEach(changes::remove);
+    }
+
+    /// Drops routines, and under CASCADE what depends on them.
+    public void dropRoutines(List<RoutineDescriptor> named, boolean cascade) {
+        named.forEach(routine -> going(routine.oid()));
+        named.forEach(routine -> addUsers(routine.oid(), 0, session.described(routine)));
+        judge(named.size() == 1 ? session.described(named.getFirst()) : "", cascade);
+        SchemaTransaction changes = session.changes();
+        changes.takeOver(tables());
+        drop(changes);
+        named.forEach(changes::remove);
     }
 
     /// The foreign keys that refer by an index.

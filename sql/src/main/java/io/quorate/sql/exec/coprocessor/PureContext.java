@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LockCalls;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.type.SessionFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,12 @@ public final class PureContext implements CallContext {
 
     @Override
     public void sendNotification(String channel, String payload) {
+        throw noSession();
+    }
+
+    @Override
+    public @Nullable Object callRoutine(
+            int oid, Signature signature, @Nullable Object[] arguments) {
         throw noSession();
     }
 

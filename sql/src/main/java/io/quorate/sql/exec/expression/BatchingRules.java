@@ -3,6 +3,7 @@ package io.quorate.sql.exec.expression;
 import io.quorate.sql.algebra.Expr;
 import io.quorate.sql.algebra.Exprs;
 import io.quorate.sql.exec.runtime.Batching;
+import io.quorate.sql.function.Volatility;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import java.util.List;
@@ -21,13 +22,16 @@ final class BatchingRules {
                 || node instanceof PlanNode.Recursive;
     }
 
-    /// A plan with such an expression computes nothing ahead: what it sets for one row may change the next.
+    /// A plan with such an expression computes nothing ahead: what it sets or writes for one row may change the next.
     static boolean changesSettings(Expr expr) {
         return Exprs.any(
                 expr,
                 each ->
                         each instanceof Expr.Call call
-                                && call.callee().name().equals("set_config"));
+                                && (call.callee().name().equals("set_config")
+                                        || (call.callee().isUserDefined()
+                                                && call.callee().volatility()
+                                                        == Volatility.VOLATILE)));
     }
 
     /// @param isInputPure whether nothing below the node has side effects
@@ -76,7 +80,9 @@ final class BatchingRules {
 
     /// Whether computing it ahead, and then again, changes nothing and reads no table.
     static boolean isRepeatable(Expr expr) {
-        return !Exprs.isVolatile(expr) && !Exprs.containsSubquery(expr);
+        return !Exprs.isVolatile(expr)
+                && !Exprs.containsSubquery(expr)
+                && !Exprs.callsRoutine(expr);
     }
 
     /// The position of the only expression with side effects, if that is a `nextval` of one sequence; else -1.

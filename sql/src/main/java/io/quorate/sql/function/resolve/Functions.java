@@ -137,7 +137,7 @@ public final class Functions {
         return Collections.unmodifiableCollection(byOid.values());
     }
 
-    private List<Candidate<Routine>> candidates(String name, WrittenArguments written) {
+    List<Candidate<Routine>> candidates(String name, WrittenArguments written) {
         int count = written.types().size();
         boolean byPlace = !written.hasNames();
         boolean variadic = written.variadic();
@@ -163,7 +163,7 @@ public final class Functions {
         return candidates;
     }
 
-    private static List<SqlType> expand(List<SqlType> types, int count) {
+    static List<SqlType> expand(List<SqlType> types, int count) {
         List<SqlType> expanded = new ArrayList<>(types.subList(0, types.size() - 1));
         SqlType last = types.getLast();
         SqlType each =
@@ -179,7 +179,7 @@ public final class Functions {
     }
 
     /// `int8(x)`: the name is that of a type that the argument can be cast to.
-    private static @Nullable ResolvedRoutine conversion(String name, List<SqlType> arguments) {
+    static @Nullable ResolvedRoutine conversion(String name, List<SqlType> arguments) {
         if (arguments.size() != 1) {
             return null;
         }
@@ -234,7 +234,8 @@ public final class Functions {
         return List.copyOf(actual);
     }
 
-    private static QuorateException noChoice(
+    /// @param name as it was written
+    public static QuorateException noChoice(
             String name, WrittenArguments written, boolean ambiguous) {
         String call = name + "(" + written.describe() + ")";
         return ambiguous

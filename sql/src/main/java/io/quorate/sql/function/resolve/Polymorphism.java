@@ -43,7 +43,7 @@ final class Polymorphism {
         boolean agree = true;
         for (int i = 0; i < declared.size(); i++) {
             SqlType argument = arguments.get(i).withTypmod(-1);
-            String name = declared.get(i).name();
+            String name = declared.get(i).isPolymorphic() ? declared.get(i).name() : "";
             switch (name) {
                 case ELEMENT, "anynonarray", "anyenum" ->
                         agree &= polymorphism.settle(ELEMENT, argument);

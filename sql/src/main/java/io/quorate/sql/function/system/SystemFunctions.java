@@ -17,6 +17,7 @@ import io.quorate.sql.type.SqlArray;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.Types;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -151,7 +152,11 @@ public final class SystemFunctions {
                     }
                     SqlType type = c.catalog().typeByOid(intAt(a, 0));
                     if (type == null) {
-                        return longAt(a, 0) == 0 ? "-" : "???";
+                        // Routines may also return trigger, or the rows of a view.
+                        return longAt(a, 0) == 0
+                                ? "-"
+                                : Objects.requireNonNullElse(
+                                        names(c).nameOf(SqlType.REGTYPE, longAt(a, 0)), "???");
                     }
                     if (Types.byOid(type.oid()) == null) {
                         // A user's type, qualified as the search path requires.
@@ -169,6 +174,8 @@ public final class SystemFunctions {
         registry.function("to_regrole", (c, a) -> names(c).oidOf(SqlType.REGROLE, textAt(a, 0)));
         registry.function(
                 "to_regnamespace", (c, a) -> names(c).oidOf(SqlType.REGNAMESPACE, textAt(a, 0)));
+        registry.function(
+                "to_regprocedure", (c, a) -> names(c).oidOf(SqlType.REGPROCEDURE, textAt(a, 0)));
         registry.function("to_regproc", (c, a) -> names(c).oidOf(SqlType.REGPROC, textAt(a, 0)));
         registry.function("to_regclass", (c, a) -> names(c).oidOf(SqlType.REGCLASS, textAt(a, 0)));
         registry.function("to_regtype", (c, a) -> names(c).oidOf(SqlType.REGTYPE, textAt(a, 0)));

@@ -206,6 +206,8 @@ public sealed interface ObjectStatement extends Statement {
         }
     }
 
+    record OnRoutines(RoutineCommand command, int position) implements ObjectStatement {}
+
     /// `CREATE EXTENSION [IF NOT EXISTS] name …`.
     record CreateExtension(boolean ifNotExists, Name name, List<Option> options, int position)
             implements ObjectStatement {

@@ -23,6 +23,11 @@ public final class Statements {
                 null);
     }
 
+    /// `SELECT values`.
+    public static Query selectValues(List<Expression> values) {
+        return select(items(values), List.of(), null);
+    }
+
     /// `SELECT columns FROM table`.
     public static Query selectColumns(List<String> columns, QualifiedName table) {
         return select(

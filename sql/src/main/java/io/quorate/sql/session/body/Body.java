@@ -399,7 +399,7 @@ final class Body implements BodyRunner {
     private Result runUtility(
             BodyStatement statement, Variables variables, int rowsMax, RowSink sink) {
         Statement tree = statement.tree();
-        StatementHandle handle = prepareUtility(statement);
+        StatementHandle handle = prepareUtility(statement, variables);
         List<OutputColumn> columns = handle.outputs();
         Schema before = session.schema();
         long[] rows = new long[1];
@@ -422,7 +422,7 @@ final class Body implements BodyRunner {
         return new Result(columns, columns == null ? countOf(outcome) : rows[0]);
     }
 
-    private StatementHandle prepareUtility(BodyStatement statement) {
+    private StatementHandle prepareUtility(BodyStatement statement, Variables variables) {
         BodyRules.requireAllowed(statement);
         requireWrites(() -> BodyRules.commandOf(statement));
         Statement tree = statement.tree();
@@ -434,7 +434,10 @@ final class Body implements BodyRunner {
                     BodyRules.commandOf(statement)
                             + " is not supported in a function that a schema change calls");
         }
-        return bodies.client().prepareUtility(statement.text(), tree);
+        return bodies.planner()
+                .withVariables(
+                        BodyRules.takesVariables(tree) ? variables : null,
+                        () -> bodies.client().prepareUtility(statement.text(), tree));
     }
 
     /// The number at the end of a command tag.
@@ -516,7 +519,7 @@ final class Body implements BodyRunner {
                                 statement.tree(),
                                 statement.text(),
                                 describe(statement, variables))
-                        : prepareUtility(statement);
+                        : prepareUtility(statement, variables);
         if (!description.returnsRows()) {
             throw new QuorateException(
                     ErrorCode.INVALID_CURSOR_DEFINITION,

@@ -4,6 +4,7 @@ import io.quorate.common.env.Env;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SystemView.SystemContext;
 import io.quorate.sql.lock.ClusterLocks;
+import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.state.SessionScope;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -19,4 +20,5 @@ public record SessionFunctions(
         CatalogCalls catalog,
         ClusterLocks locks,
         Function<Schema, SystemContext> systemViews,
-        Supplier<Bodies> bodies) {}
+        Supplier<Bodies> bodies,
+        SessionRoutines routines) {}

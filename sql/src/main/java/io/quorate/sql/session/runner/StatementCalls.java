@@ -7,6 +7,7 @@ import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.function.CallContext;
 import io.quorate.sql.function.CatalogLookup;
 import io.quorate.sql.function.LockCalls;
+import io.quorate.sql.function.Signature;
 import io.quorate.sql.function.Volatility;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.RoutineHost;
@@ -52,6 +53,13 @@ record StatementCalls(
     @Override
     public BodyRunner enter(Volatility volatility) {
         return functions.bodies().get().enterFunction(context, volatility);
+    }
+
+    @Override
+    public @Nullable Object callRoutine(
+            int oid, Signature signature, @Nullable Object[] arguments) {
+        requireGateway();
+        return functions.routines().call(this, schema, oid, signature, arguments);
     }
 
     @Override

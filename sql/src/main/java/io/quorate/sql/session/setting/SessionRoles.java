@@ -35,6 +35,9 @@ public final class SessionRoles {
     /// Takes the place of the session's role during [#actAs].
     private @Nullable Long substitute;
 
+    /// How many calls of [#asDefiner] are open.
+    private int definers;
+
     /// @param newest the session's database with the newest privileges, whatever its transaction's snapshot
     public SessionRoles(Settings settings, Supplier<Schema> newest, RoleDescriptor login) {
         this.settings = settings;
@@ -89,6 +92,31 @@ public final class SessionRoles {
         }
     }
 
+    /// Runs a SECURITY DEFINER routine with its owner's privileges. Unlike in [#actAs], the settings that it changes stay.
+    public <T extends @Nullable Object> T asDefiner(long owner, Supplier<T> work) {
+        Long before = substitute;
+        Principal caller = principal();
+        substitute = owner;
+        definers++;
+        current = caller.oid() == owner ? caller : null;
+        try {
+            return work.get();
+        } finally {
+            definers--;
+            substitute = before;
+            current = caller;
+            settingsVersion = -1;
+            principal();
+        }
+    }
+
+    private void refuseInDefiner(String setting) {
+        if (definers > 0) {
+            throw Principal.refusal(
+                    "cannot set parameter \"" + setting + "\" within security-definer function");
+        }
+    }
+
     private long sessionUser() {
         return users.getOrDefault(settings.require(USER), Principal.NOBODY);
     }
@@ -104,6 +132,7 @@ public final class SessionRoles {
     }
 
     private String acceptUser(String name) {
+        refuseInDefiner(USER);
         RoleDescriptor user = find(name);
         if (user.oid() != authenticated
                 && !Principal.of(newest.get(), authenticated).isSuperuser()) {
@@ -116,6 +145,7 @@ public final class SessionRoles {
     }
 
     private String acceptRole(String name) {
+        refuseInDefiner(ROLE);
         if (!name.equals(NONE)) {
             RoleDescriptor role = find(name);
             if (!Principal.of(newest.get(), sessionUser()).isMemberOf(role.oid())) {

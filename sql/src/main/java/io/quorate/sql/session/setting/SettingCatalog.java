@@ -111,7 +111,7 @@ final class SettingCatalog {
         singleValue("synchronous_commit", "on", bool());
         singleValue("transform_null_equals", "off", bool());
 
-        alwaysDefault("check_function_bodies", "on", bool());
+        applied("check_function_bodies", "on", bool());
 
         alwaysDefault("lc_messages", "C", TEXT);
         alwaysDefault("lc_monetary", "C", SettingCatalog::locale);

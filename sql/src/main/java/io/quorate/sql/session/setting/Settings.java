@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -190,6 +191,27 @@ public final class Settings {
         put(key, accepted, local);
         if (key.equals(SessionRoles.USER)) {
             put(SessionRoles.ROLE, SessionRoles.NONE, local);
+        }
+    }
+
+    /// Runs work under a routine's SET clause, whose value was checked when the routine was defined. Afterwards the setting is
+    /// as before, unless the work has changed it with a SET that is not LOCAL.
+    public <T extends @Nullable Object> T during(String name, String value, Supplier<T> work) {
+        String key = key(define(name).name());
+        String before = require(key);
+        String atCommit = onCommit.get(key);
+        boolean wasChanged = onRollback.containsKey(key);
+        put(key, value, true);
+        try {
+            return work.get();
+        } finally {
+            if (onCommit.containsKey(key)) {
+                if (atCommit == null) {
+                    onCommit.remove(key);
+                    undoBytes -= wasChanged ? bytesOf(before) : 0;
+                }
+                change(key, before);
+            }
         }
     }
 

@@ -17,6 +17,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.SequencePosition;
@@ -33,6 +34,7 @@ import io.quorate.sql.exec.Execution;
 import io.quorate.sql.exec.RowConversion;
 import io.quorate.sql.exec.runtime.ExecutionContext;
 import io.quorate.sql.exec.spill.Workspace;
+import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.parse.ast.DataStatement;
 import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.QualifiedName;
@@ -43,6 +45,7 @@ import io.quorate.sql.parse.ast.Statements;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.session.portal.RowPortals;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.runner.StatementContext;
 import io.quorate.sql.session.runner.StatementRunner;
 import io.quorate.sql.session.service.Services;
@@ -64,6 +67,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaChange implements DdlStatementSession, JobSession {
     private final Services services;
     private final SessionScope session;
+    private final SessionRoutines routines;
     private final TransactionState transactions;
     private final StatementPlanner planner;
     private final StatementRunner runner;
@@ -77,11 +81,13 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     SchemaChange(
             Services services,
             SessionScope session,
+            SessionRoutines routines,
             RowPortals portals,
             SettingStatements settings,
             StatementContext parent) {
         this.services = services;
         this.session = session;
+        this.routines = routines;
         this.settings = settings;
         this.parent = parent;
         transactions = session.transactions();
@@ -344,6 +350,22 @@ final class SchemaChange implements DdlStatementSession, JobSession {
     public Map<String, String> changedDefaults(
             Map<String, String> defaults, SessionStatement change) {
         return settings.changedDefaults(defaults, change);
+    }
+
+    @Override
+    public String setting(String name) {
+        return session.settings().require(name);
+    }
+
+    @Override
+    public void validate(RoutineDescriptor routine) {
+        Schema schema = changes().known();
+        routines.validate(RoutineHost.of(runner.child(parent, schema).calls()), schema, routine);
+    }
+
+    @Override
+    public int clusterVersion() {
+        return services.env().clusterVersion();
     }
 
     @Override

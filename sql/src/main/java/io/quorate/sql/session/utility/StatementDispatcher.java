@@ -36,6 +36,7 @@ import io.quorate.sql.session.prepared.SessionMemory;
 import io.quorate.sql.session.prepared.StatementHandle;
 import io.quorate.sql.session.prepared.StatementKinds;
 import io.quorate.sql.session.prepared.StatementPlanner;
+import io.quorate.sql.session.routine.SessionRoutines;
 import io.quorate.sql.session.runner.Bodies;
 import io.quorate.sql.session.runner.SessionFunctions;
 import io.quorate.sql.session.runner.SessionSequences;
@@ -57,6 +58,7 @@ public final class StatementDispatcher implements ClientStatements {
     private final SessionScope session;
     private final TransactionState transactions;
     private final SessionSequences sequences;
+    private final SessionRoutines routines;
     private final RowPortals portals;
     private final StatementPlanner planner;
     private final StatementRunner runner;
@@ -71,6 +73,7 @@ public final class StatementDispatcher implements ClientStatements {
     private final NodeStatements nodes;
     private final CopyStatements copies;
     private final Supplier<Bodies> bodies;
+    private final CallStatements calls;
 
     public StatementDispatcher(
             Services services,
@@ -88,6 +91,7 @@ public final class StatementDispatcher implements ClientStatements {
         transactions = session.transactions();
         sequences = functions.sequences();
         bodies = functions.bodies();
+        routines = functions.routines();
         planner = portals.planner();
         runner = portals.runner();
         settings = new SettingStatements(session);
@@ -98,6 +102,7 @@ public final class StatementDispatcher implements ClientStatements {
         explanations = new Explanations(session, portals, cachedPlans, prepared, services.env());
         nodes = new NodeStatements(services.meta(), transactions);
         copies = new CopyStatements(session, planner, runner);
+        calls = new CallStatements(functions, planner, runner);
     }
 
     public StatementHandle prepare(
@@ -106,6 +111,9 @@ public final class StatementDispatcher implements ClientStatements {
             return planner.prepare(text, statement, declaredTypes);
         }
         requireReady(statement);
+        if (statement instanceof UtilityStatement.Call call) {
+            return calls.prepare(text, call, declaredTypes);
+        }
         return statement instanceof UtilityStatement.AsOf asOf
                 ? snapshots.describe(asOf, text, declaredTypes)
                 : StatementHandle.ofUtility(session, statement, text, columnsOf(statement));
@@ -268,7 +276,7 @@ public final class StatementDispatcher implements ClientStatements {
             case UtilityStatement.AlterNode alter -> done(nodes.alter(alter));
             case UtilityStatement.Checkpoint _ -> done("CHECKPOINT");
             case UtilityStatement.Do code -> done(runBlock(code, context));
-            case UtilityStatement.Call call -> throw DdlErrors.unsupported("CALL", call.position());
+            case UtilityStatement.Call call -> calls.run(call, handle, values, context);
             case Statement.Unsupported other ->
                     throw DdlErrors.unsupported(other.command(), other.position());
             case Query _, DataStatement _ -> throw Check.unreachable("it has a plan");
@@ -307,7 +315,7 @@ public final class StatementDispatcher implements ClientStatements {
     }
 
     private SchemaChange schemaChange(StatementContext context) {
-        return new SchemaChange(services, session, portals, settings, context);
+        return new SchemaChange(services, session, routines, portals, settings, context);
     }
 
     private IntegrityStatements integrity(SchemaChange ddl) {

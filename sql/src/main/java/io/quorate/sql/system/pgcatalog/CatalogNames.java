@@ -2,10 +2,14 @@ package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.sql.access.RoleDirectory;
 import io.quorate.sql.catalog.RoleDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor.EnumType;
 import io.quorate.sql.catalog.TypeDescriptor.Label;
+import io.quorate.sql.catalog.ViewDescriptor;
+import io.quorate.sql.parse.Parser;
 import io.quorate.sql.parse.print.Identifiers;
 import io.quorate.sql.system.pgcatalog.ObjectIndex.Named;
 import io.quorate.sql.system.view.Oids;
@@ -17,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The names behind the `reg…` types, seen from one search path.
@@ -34,8 +39,13 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         }
         return switch (regType.name()) {
             case "regclass" -> relationName(oid);
-            case "regproc" -> routines.name(oid);
-            case "regprocedure" -> routines.signature(oid);
+            case "regproc" -> routineName(oid);
+            case "regprocedure" -> {
+                RoutineDescriptor routine = schema().routine(oid);
+                yield routine == null
+                        ? routines.signature(oid)
+                        : RoutineTypes.signature(routine, schema(), searchPath);
+            }
             case "regoper" -> routines.operatorName(oid);
             case "regnamespace" -> schemaName(oid);
             case "regtype" -> typeName(oid);
@@ -59,12 +69,42 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         }
         return switch (regType.name()) {
             case "regclass" -> relationOid(name);
-            case "regproc", "regprocedure" -> routines.oid(parts(name).getLast());
+            case "regproc" -> routineOid(name);
+            case "regprocedure" ->
+                    name.contains("(")
+                            ? routines.oid(Parser.parseSignature(name), schema(), searchPath)
+                            : routineOid(name);
             case "regnamespace" -> Oids.schemas(schema()).get(parts(name).getLast());
             case "regrole" -> roleOid(parts(name).getLast());
             case "regtype" -> typeOid(name);
             default -> ObjectNames.NONE.oidOf(regType, name);
         };
+    }
+
+    /// With its schema unless the name alone means it.
+    private @Nullable String routineName(long oid) {
+        RoutineDescriptor routine = schema().routine(oid);
+        if (routine == null) {
+            return routines.name(oid);
+        }
+        String name = Identifiers.quote(routine.name());
+        return Objects.equals(routineOid(name), routine.oid())
+                ? name
+                : Identifiers.quote(List.of(routine.schema(), routine.name()));
+    }
+
+    /// Null unless exactly one routine has the name.
+    private @Nullable Long routineOid(String name) {
+        List<String> parts = parts(name);
+        String namespace = parts.size() < 2 ? null : parts.get(parts.size() - 2);
+        List<RoutineDescriptor> own = schema().findRoutines(namespace, parts.getLast(), searchPath);
+        if (own.isEmpty()) {
+            return routines.oid(parts.getLast());
+        }
+        boolean isAlone =
+                own.stream().allMatch(each -> each.inputTypes().equals(own.getFirst().inputTypes()))
+                        && (namespace != null || !routines.exists(parts.getLast()));
+        return isAlone ? (Long) own.getFirst().oid() : null;
     }
 
     public @Nullable String roleName(long oid) {
@@ -81,7 +121,10 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
         TypeDescriptor element = schema().typeOfElements(oid);
         TypeDescriptor made = element == null ? schema().typeOrRowType(oid) : element;
         if (made == null) {
-            return ObjectNames.NONE.nameOf(SqlType.REGTYPE, oid);
+            return oid == RoutineTypes.TRIGGER.oid()
+                            || schema().relation(oid) instanceof ViewDescriptor
+                    ? RoutineTypes.format(oid, schema(), searchPath)
+                    : ObjectNames.NONE.nameOf(SqlType.REGTYPE, oid);
         }
         boolean visible = isVisible(made);
         return (visible
@@ -108,6 +151,9 @@ public record CatalogNames(ObjectIndex objects, RoutineNames routines, List<Stri
                                 parts.size() < 2 ? null : parts.get(parts.size() - 2),
                                 parts.getLast(),
                                 searchPath);
+        if (made == null && !isArray && parts.getLast().equals(RoutineTypes.TRIGGER.name())) {
+            return (long) RoutineTypes.TRIGGER.oid();
+        }
         return made == null ? null : (Long) (isArray ? made.arrayOid() : made.oid());
     }
 

@@ -139,13 +139,15 @@ public final class ClusterFamily {
     private static void languages(RowSet rows) {
         language(rows, Oids.INTERNAL_LANGUAGE, "internal", false);
         language(rows, 13, "c", false);
-        language(rows, 14, "sql", true);
+        language(rows, Oids.SQL_LANGUAGE, "sql", true);
+        language(rows, Oids.PLPGSQL_LANGUAGE, "plpgsql", true);
     }
 
     private static void language(RowSet rows, long oid, String name, boolean trusted) {
         rows.row()
                 .set("oid", oid)
                 .set("lanname", name)
+                .set("lanispl", oid == Oids.PLPGSQL_LANGUAGE)
                 .set("lanowner", Oids.SUPERUSER)
                 .set("lanpltrusted", trusted);
     }

@@ -10,6 +10,7 @@ import io.quorate.sql.catalog.ForeignKeyDescriptor;
 import io.quorate.sql.catalog.IndexDescriptor;
 import io.quorate.sql.catalog.ListedTable;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.StoredQuery;
@@ -90,6 +91,7 @@ public final class DependFamily {
         ListedTable.all(schema).forEach(this::ofTable);
         schema.sequences().forEach(this::ofSequence);
         schema.derived().forEach(this::ofView);
+        schema.routines().forEach(this::ofRoutine);
         for (Edge edge : edges) {
             rows.row()
                     .set("classid", edge.from().catalog())
@@ -219,6 +221,18 @@ public final class DependFamily {
         }
     }
 
+    private void ofRoutine(RoutineDescriptor routine) {
+        Address self = new Address(CommentTarget.ROUTINE, routine.oid(), 0);
+        inSchema(self, routine.schema());
+        Set<Dependencies.Target> targets = new LinkedHashSet<>(Dependencies.of(routine, schema));
+        for (long oid : routine.referencedOids()) {
+            if (schema.table(oid) != null && targets.remove(new Dependencies.Target(oid, 0))) {
+                onType(self, oid);
+            }
+        }
+        onTargets(self, targets);
+    }
+
     private void ofView(Derived view) {
         Address self = relation(view.oid(), 0);
         Address rule = new Address(PG_REWRITE, view.oid(), 0);
@@ -274,6 +288,8 @@ public final class DependFamily {
             } else if (schema.database().extensions().stream()
                     .anyMatch(each -> each.oid() == oid)) {
                 add(from, new Address(CommentTarget.EXTENSION, oid, 0), NORMAL);
+            } else if (schema.routine(oid) != null) {
+                add(from, new Address(CommentTarget.ROUTINE, oid, 0), NORMAL);
             } else if (namespaces.containsValue(oid)) {
                 add(from, new Address(CommentTarget.NAMESPACE, oid, 0), NORMAL);
             } else {

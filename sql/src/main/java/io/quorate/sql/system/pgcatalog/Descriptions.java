@@ -20,6 +20,8 @@ public final class Descriptions {
                     CommentTarget.NAMESPACE,
                     "pg_type",
                     CommentTarget.TYPE,
+                    "pg_proc",
+                    CommentTarget.ROUTINE,
                     "pg_extension",
                     CommentTarget.EXTENSION,
                     "pg_database",

@@ -25,8 +25,20 @@ public final class RoutineFamily {
     }
 
     public void register(Contents contents) {
-        contents.ofSchema(PG_CATALOG, "pg_proc", (schema, rows) -> routines(rows));
-        contents.ofSchema(PG_CATALOG, "pg_aggregate", (schema, rows) -> aggregates(rows));
+        contents.ofSchema(
+                PG_CATALOG,
+                "pg_proc",
+                (schema, rows) -> {
+                    routines(rows);
+                    UserRoutines.procedures(schema, rows);
+                });
+        contents.ofSchema(
+                PG_CATALOG,
+                "pg_aggregate",
+                (schema, rows) -> {
+                    aggregates(rows);
+                    UserRoutines.aggregates(schema, rows);
+                });
         contents.ofSchema(PG_CATALOG, "pg_operator", (schema, rows) -> operators(rows));
         contents.ofSchema(PG_CATALOG, "pg_cast", (schema, rows) -> casts(rows));
     }
@@ -37,7 +49,11 @@ public final class RoutineFamily {
             routine.argumentTypes().forEach(type -> arguments.add((long) type.oid()));
             RowSet.Row row =
                     routine(rows, routine.oid(), routine.name(), arguments)
-                            .set("provariadic", variadicElement(routine))
+                            .set(
+                                    "provariadic",
+                                    routine.variadic()
+                                            ? variadicElement(routine.argumentTypes().getLast())
+                                            : 0)
                             .set("prorettype", routine.resultType().oid());
             switch (routine) {
                 case SqlFunction function -> {
@@ -107,11 +123,8 @@ public final class RoutineFamily {
                 .set("prosrc", name);
     }
 
-    private static long variadicElement(Routine routine) {
-        if (!routine.variadic()) {
-            return 0;
-        }
-        SqlType last = routine.argumentTypes().getLast();
+    /// @param last the type of a variadic parameter
+    static long variadicElement(SqlType last) {
         SqlType element = last.element();
         return switch (last.name()) {
             case "anyarray" -> SqlType.ANYELEMENT.oid();

@@ -1,42 +1,61 @@
 package io.quorate.sql.system.pgcatalog;
 
+import io.quorate.sql.bind.routine.RoutineLookup;
+import io.quorate.sql.bind.scope.BindContext;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.function.Routine;
 import io.quorate.sql.function.SqlFunction;
 import io.quorate.sql.function.SqlOperator;
 import io.quorate.sql.function.resolve.Functions;
+import io.quorate.sql.parse.ast.RoutineCommand;
 import io.quorate.sql.type.RowTypes;
+import io.quorate.sql.type.SessionFormat;
 import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Functions and operators by oid and name, those of `support-functions.tsv` included.
 public final class RoutineNames {
+    /// The types that only support functions take.
+    private static final Map<String, Long> INTERNAL_TYPES =
+            Map.of("cstring", 2275L, "internal", 2281L);
+
     private final Functions functions;
-    private final Map<Long, String> supportNames = new LinkedHashMap<>();
+    private final Map<Long, SupportFunction> support = new LinkedHashMap<>();
     private final Map<String, Long> supportOids = new LinkedHashMap<>();
 
     public RoutineNames(Functions functions) {
         this.functions = functions;
         for (SupportFunction function : SupportFunction.all()) {
-            supportNames.put(function.oid(), function.name());
+            support.put(function.oid(), function);
             supportOids.put(function.name(), function.oid());
         }
     }
 
     @Nullable String name(long oid) {
         Routine routine = functions.byOid((int) oid);
-        return routine != null ? routine.name() : supportNames.get(oid);
+        SupportFunction function = support.get(oid);
+        return routine != null ? routine.name() : function == null ? null : function.name();
     }
 
     /// Such as `lower(text)`.
     @Nullable String signature(long oid) {
         Routine routine = functions.byOid((int) oid);
         if (routine == null) {
-            String name = supportNames.get(oid);
-            return name == null ? null : name + "(internal)";
+            SupportFunction function = support.get(oid);
+            return function == null
+                    ? null
+                    : function.arguments().stream()
+                            .map(RoutineNames::typeName)
+                            .collect(Collectors.joining(",", function.name() + "(", ")"));
         }
         List<String> types = routine.argumentTypes().stream().map(SqlType::format).toList();
         return routine.name() + "(" + String.join(",", types) + ")";
@@ -49,6 +68,46 @@ public final class RoutineNames {
             return (long) named.getFirst().oid();
         }
         return supportOids.get(name);
+    }
+
+    private static String typeName(long oid) {
+        SqlType type =
+                oid == RoutineTypes.TRIGGER.oid() ? RoutineTypes.TRIGGER : Types.byOid((int) oid);
+        return type != null
+                ? type.format()
+                : Objects.equals(INTERNAL_TYPES.get("cstring"), oid) ? "cstring" : "internal";
+    }
+
+    boolean exists(String name) {
+        return functions.exists(name);
+    }
+
+    /// The routine, built in or a user's, that has exactly this signature.
+    @Nullable Long oid(RoutineCommand.Signature signature, Schema schema, List<String> searchPath) {
+        RoutineLookup lookup =
+                new RoutineLookup(
+                        functions, new BindContext(schema, searchPath, SessionFormat.DEFAULT));
+        List<Long> types = new ArrayList<>();
+        for (RoutineCommand.Parameter parameter :
+                Objects.requireNonNullElse(
+                        signature.parameters(), List.<RoutineCommand.Parameter>of())) {
+            Long internal = INTERNAL_TYPES.get(parameter.type().name().name().last());
+            types.add(internal != null ? internal : lookup.typeOid(parameter.type()));
+        }
+        Routine builtIn = lookup.builtIn(signature.name(), types);
+        if (builtIn != null) {
+            return (long) builtIn.oid();
+        }
+        for (RoutineDescriptor routine : lookup.named(signature.name())) {
+            if (routine.inputTypes().equals(types)) {
+                return routine.oid();
+            }
+        }
+        SupportFunction function =
+                support.get(supportOids.getOrDefault(signature.name().last(), 0L));
+        return function != null && function.arguments().equals(types)
+                ? (Long) function.oid()
+                : null;
     }
 
     public @Nullable String operatorName(long oid) {

@@ -1,6 +1,7 @@
 package io.quorate.sql.system.pgcatalog;
 
 import io.quorate.common.check.Check;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TypeDescriptor;
 import io.quorate.sql.system.view.Oids;
@@ -37,6 +38,7 @@ public final class TypeFamily {
         for (SqlType type : Types.all()) {
             type(rows, type, types.of(type));
         }
+        type(rows, RoutineTypes.TRIGGER, TypeTable.TRIGGER);
         for (TypeDescriptor made : schema.types()) {
             RowSet.Row row = userType(schema, made, rows);
             if (made instanceof TypeDescriptor.DomainType domain) {

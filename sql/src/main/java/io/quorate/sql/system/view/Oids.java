@@ -2,6 +2,7 @@ package io.quorate.sql.system.view;
 
 import io.quorate.common.check.Check;
 import io.quorate.sql.catalog.NamespaceDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TableDescriptor;
@@ -28,6 +29,8 @@ public final class Oids {
     public static final long DEFAULT_COLLATION = 100;
     public static final long C_COLLATION = 950;
     public static final long INTERNAL_LANGUAGE = 12;
+    public static final long SQL_LANGUAGE = 14;
+    public static final long PLPGSQL_LANGUAGE = 13_564;
     public static final long DEFAULT_TABLESPACE = 1663;
 
     public static final long PG_CATALOG = 11;
@@ -68,6 +71,7 @@ public final class Oids {
                                 schema.parts().stream().map(TablePart::schema),
                                 schema.views().stream().map(ViewDescriptor::schema),
                                 schema.sequences().stream().map(SequenceDescriptor::schema),
+                                schema.routines().stream().map(RoutineDescriptor::schema),
                                 schema.types().stream().map(TypeDescriptor::schema))
                         .flatMap(names -> names)
                         .anyMatch(INTERNAL_SCHEMA::equals);

@@ -1,0 +1,73 @@
+package io.quorate.sql.bind;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.BoundStatement;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.algebra.Rel;
+import io.quorate.sql.bind.query.ExpressionBinder;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.parse.ast.UtilityStatement;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Binds CALL as a query of one row, which tells the procedure and computes its arguments.
+public final class ProcedureCall {
+    /// The column with the procedure's oid.
+    public static final int OID = 0;
+
+    /// The column that is a NULL of the procedure's result type.
+    public static final int RESULT = 1;
+
+    /// The column of the first input parameter.
+    public static final int ARGUMENTS = 2;
+
+    private ProcedureCall() {}
+
+    static BoundStatement bind(Binding binding, UtilityStatement.Call statement) {
+        Expr.Call call;
+        try {
+            call =
+                    (Expr.Call)
+                            new ExpressionBinder(
+                                            binding,
+                                            Scope.empty(new Closure(), List.of()),
+                                            Place.CALL)
+                                    .bind(statement.call());
+        } catch (QuorateException error) {
+            throw error.position() == statement.call().position()
+                            && error.message().startsWith("function ")
+                    ? aboutProcedure(error)
+                    : error;
+        }
+        List<Expr> row =
+                new ArrayList<>(
+                        List.of(
+                                new Expr.Constant((long) call.callee().oid(), SqlType.OID),
+                                Expr.Constant.nullOf(call.type())));
+        row.addAll(call.children());
+        List<SqlType> types = new ArrayList<>(List.of(SqlType.OID, call.type()));
+        types.addAll(call.callee().argumentTypes());
+        return new BoundStatement.BoundQuery(
+                new Rel.Values(types, List.of(row)),
+                types.stream().map(type -> OutputColumn.computed("", type)).toList(),
+                binding.parameters().finished(),
+                false);
+    }
+
+    /// Resolution words its errors for functions.
+    private static QuorateException aboutProcedure(QuorateException error) {
+        QuorateException reworded =
+                new QuorateException(
+                                error.code(), error.message().replaceFirst("function", "procedure"))
+                        .withPosition(error.position());
+        String hint = error.hint();
+        return hint == null
+                ? reworded
+                : reworded.withHint(hint.replaceFirst("function", "procedure"));
+    }
+}

@@ -1,0 +1,355 @@
+package io.quorate.sql.bind.routine;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.Callee;
+import io.quorate.sql.algebra.DeclaredType;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.bind.resolve.Coercer;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Closure;
+import io.quorate.sql.bind.scope.Errors;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor.Kind;
+import io.quorate.sql.catalog.RoutineDescriptor.Parameter;
+import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.function.Implementation;
+import io.quorate.sql.function.Parameters;
+import io.quorate.sql.function.ResolvedFunction;
+import io.quorate.sql.function.ResolvedRoutine;
+import io.quorate.sql.function.RoutineImplementation;
+import io.quorate.sql.function.Signature;
+import io.quorate.sql.function.SqlFunction;
+import io.quorate.sql.function.WrittenArguments;
+import io.quorate.sql.function.resolve.Overloads;
+import io.quorate.sql.function.resolve.Overloads.Overload;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.type.CastContext;
+import io.quorate.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves one call to a user's routine, and arranges its arguments.
+public final class RoutineCalls {
+    private final Binding binding;
+    private final Subexpressions expressions;
+    private final Expression.FunctionCall call;
+    private final Place place;
+    private final Schema schema;
+    private final Coercer coercer;
+
+    /// @param arguments one for each input parameter, of its type
+    public record Found(
+            RoutineDescriptor descriptor, ResolvedRoutine routine, List<Expr> arguments) {}
+
+    public RoutineCalls(
+            Binding binding,
+            Subexpressions expressions,
+            Expression.FunctionCall call,
+            Place place) {
+        this.binding = binding;
+        this.expressions = expressions;
+        this.call = call;
+        this.place = place;
+        schema = binding.context().schema();
+        coercer = new Coercer(binding);
+    }
+
+    /// The routines that the call may mean.
+    ///
+    /// @param oid of the one that a stored definition calls; 0 to go by the name
+    public static List<RoutineDescriptor> candidates(
+            Expression.FunctionCall call, long oid, Binding binding, Place place) {
+        Schema schema = binding.context().schema();
+        if (oid != 0) {
+            RoutineDescriptor routine = schema.routine(oid);
+            if (routine == null) {
+                throw RoutineLookup.dropped(oid);
+            }
+            return List.of(routine);
+        }
+        List<String> qualifier = call.name().qualifier();
+        if (!binding.findsRoutinesAt(place)) {
+            return List.of();
+        }
+        schema.refuseOtherDatabase(call.name().parts());
+        return schema.findRoutines(
+                qualifier.isEmpty() ? null : qualifier.getLast(),
+                call.name().last(),
+                binding.context().searchPath());
+    }
+
+    /// Null if the call is left to the built-in routines.
+    ///
+    /// @param mayBeBuiltIn whether those are candidates too
+    /// @param isNamed whether the candidates were found by the name
+    public @Nullable Found resolve(
+            List<RoutineDescriptor> candidates,
+            boolean mayBeBuiltIn,
+            boolean isNamed,
+            WrittenArguments written,
+            List<Expr> arguments) {
+        Overloads.Match match =
+                Errors.at(
+                        call.position(),
+                        () -> choose(candidates, mayBeBuiltIn, written, arguments));
+        if (match == null) {
+            return null;
+        }
+        RoutineDescriptor routine =
+                Check.present(schema.routine(match.overload().oid()), "it is a candidate");
+        requireKind(routine, written);
+        binding.record(found -> found.routine(call, routine));
+        if (!place.isDefinition() || place == Place.DEFAULT) {
+            // Plans bind the other definitions of their tables whether or not they evaluate them.
+            // The call checks then.
+            binding.calls(routine, isNamed);
+        }
+        return Errors.at(call.position(), () -> found(routine, match, written, arguments));
+    }
+
+    private Overloads.@Nullable Match choose(
+            List<RoutineDescriptor> candidates,
+            boolean mayBeBuiltIn,
+            WrittenArguments written,
+            List<Expr> arguments) {
+        List<String> path = binding.context().searchPath();
+        List<Overload> overloads =
+                withoutOtherDomains(candidates).stream()
+                        .map(routine -> overload(routine, path))
+                        .toList();
+        List<SqlType> types = new ArrayList<>(written.types());
+        if (overloads.stream()
+                        .noneMatch(each ->
+                                each.types().stream()
+                                        .anyMatch(type ->
+                                                type.isPolymorphic()
+                                                        || type.sameTypeAs(SqlType.RECORD)))
+                && !(mayBeBuiltIn && binding.functions().exists(call.name().last()))) {
+            // ROW(…) can become any composite type.
+            for (int i = 0; i < types.size(); i++) {
+                if (arguments.get(i) instanceof Expr.Row
+                        && types.get(i).sameTypeAs(SqlType.RECORD)) {
+                    types.set(i, SqlType.UNKNOWN);
+                }
+            }
+        }
+        return Overloads.choose(
+                call.name().parts(),
+                new WrittenArguments(types, written.names(), written.variadic()),
+                overloads,
+                mayBeBuiltIn ? binding.functions() : null,
+                path.indexOf(Schema.PG_CATALOG));
+    }
+
+    /// Values have the base types of their domains. Of overloads that differ only in domains, those stay that agree best
+    /// with what the arguments were declared as.
+    private List<RoutineDescriptor> withoutOtherDomains(List<RoutineDescriptor> candidates) {
+        return candidates.stream()
+                .filter(routine ->
+                        candidates.stream()
+                                .noneMatch(other ->
+                                        other.schema().equals(routine.schema())
+                                                && domainMatches(other) > domainMatches(routine)
+                                                && typesOf(other).equals(typesOf(routine))))
+                .toList();
+    }
+
+    private int domainMatches(RoutineDescriptor routine) {
+        List<Parameter> parameters = written(routine);
+        int matches = 0;
+        for (int i = 0; i < parameters.size() && i < call.arguments().size(); i++) {
+            long declared = binding.declaredType(call.arguments().get(i).value()).domain();
+            long wanted = parameters.get(i).typeOid();
+            matches += schema.domain(wanted) == null ? 1 : wanted == declared ? 2 : 0;
+        }
+        return matches;
+    }
+
+    /// The parameters for which a call has arguments: in CALL, the outputs too.
+    private List<Parameter> written(RoutineDescriptor routine) {
+        return place == Place.CALL ? routine.parameters() : routine.inputs();
+    }
+
+    private List<SqlType> typesOf(RoutineDescriptor routine) {
+        return written(routine).stream()
+                .map(each -> RoutineTypes.of(each.typeOid(), schema).withTypmod(-1))
+                .toList();
+    }
+
+    private Overload overload(RoutineDescriptor routine, List<String> path) {
+        List<Parameter> parameters = written(routine);
+        List<String> defaults =
+                parameters.stream().map(Parameter::defaultSql).filter(Objects::nonNull).toList();
+        return new Overload(
+                routine.oid(),
+                typesOf(routine),
+                routine.isVariadic(),
+                new Parameters(parameters.stream().map(Parameter::name).toList(), defaults, null),
+                path.indexOf(routine.schema()));
+    }
+
+    private void requireKind(RoutineDescriptor routine, WrittenArguments written) {
+        String shown = String.join(".", call.name().parts()) + "(" + written.describe() + ")";
+        if (routine.kind() == Kind.PROCEDURE && place != Place.CALL) {
+            throw Errors.error(
+                            ErrorCode.WRONG_OBJECT_TYPE, shown + " is a procedure", call.position())
+                    .withHint("To call a procedure, use CALL.");
+        }
+        if (routine.kind() != Kind.PROCEDURE && place == Place.CALL) {
+            throw notProcedure(call, written);
+        }
+        if (routine.returnsTrigger()) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "trigger functions can only be called as triggers");
+        }
+    }
+
+    public static QuorateException notProcedure(
+            Expression.FunctionCall call, WrittenArguments written) {
+        return Errors.error(
+                        ErrorCode.WRONG_OBJECT_TYPE,
+                        String.join(".", call.name().parts())
+                                + "("
+                                + written.describe()
+                                + ") is not a procedure",
+                        call.position())
+                .withHint("To call a function, use SELECT.");
+    }
+
+    private Found found(
+            RoutineDescriptor routine,
+            Overloads.Match match,
+            WrittenArguments written,
+            List<Expr> given) {
+        List<Parameter> parameters = written(routine);
+        List<SqlType> declared = match.isExpanded() ? match.types() : match.overload().types();
+        List<Expr> arranged =
+                match.isExpanded() ? given : withDefaults(parameters, match, written, given);
+        UnaryOperator<SqlType> actual =
+                Overloads.actualTypes(declared, arranged.stream().map(Expr::type).toList());
+        List<Expr> values = new ArrayList<>();
+        for (int i = 0; i < arranged.size(); i++) {
+            values.add(
+                    coercer.to(
+                            arranged.get(i),
+                            actual.apply(declared.get(i)),
+                            CastContext.ASSIGNMENT,
+                            call.position()));
+        }
+        List<SqlType> types = new ArrayList<>();
+        List<Expr> arguments = new ArrayList<>();
+        for (int i = 0; i < parameters.size(); i++) {
+            Parameter parameter = parameters.get(i);
+            if (!parameter.mode().isInput()) {
+                continue;
+            }
+            SqlType type = actual.apply(match.overload().types().get(i));
+            Expr value =
+                    match.isExpanded() && parameter.mode() == RoutineDescriptor.Mode.VARIADIC
+                            ? new Expr.ArrayOf(List.copyOf(values.subList(i, values.size())), type)
+                            : values.get(i);
+            TypeDescriptor.DomainType domain = schema.domain(parameter.typeOid());
+            if (domain != null) {
+                value =
+                        expressions.checked(
+                                coercer.to(
+                                        value,
+                                        domain.type(),
+                                        CastContext.ASSIGNMENT,
+                                        call.position()),
+                                domain);
+            }
+            types.add(type.sameTypeAs(SqlType.RECORD) ? value.type() : type);
+            arguments.add(value);
+        }
+        Signature signature =
+                new Signature(
+                        List.copyOf(types),
+                        RoutineTypes.result(routine, schema, actual).withTypmod(-1));
+        if (schema.domain(routine.typeOid()) != null) {
+            binding.declare(call, DeclaredType.ofDomain(routine.typeOid()));
+        }
+        return new Found(
+                routine,
+                routine.body() instanceof RoutineDescriptor.Aggregation steps
+                        ? UserAggregate.resolved(routine, steps, signature, actual, binding)
+                        : function(routine, signature),
+                arguments);
+    }
+
+    /// In the order of the parameters.
+    private List<Expr> withDefaults(
+            List<Parameter> parameters,
+            Overloads.Match match,
+            WrittenArguments written,
+            List<Expr> given) {
+        List<@Nullable Expr> placed =
+                match.overload().parameters().arranged(written, given, parameters.size());
+        List<Expr> all = new ArrayList<>();
+        for (int i = 0; i < placed.size(); i++) {
+            Expr argument = placed.get(i);
+            if (argument == null) {
+                String stored =
+                        Check.present(parameters.get(i).defaultSql(), "only defaults are left out");
+                argument =
+                        expressions.bind(
+                                binding,
+                                Scope.empty(new Closure(), List.of()),
+                                Place.DEFAULT,
+                                Parser.parseExpression(stored));
+            }
+            all.add(argument);
+        }
+        return all;
+    }
+
+    static ResolvedFunction function(RoutineDescriptor routine, Signature signature) {
+        boolean isStrict = routine.attributes().isStrict();
+        Implementation implementation =
+                new RoutineImplementation((int) routine.oid(), signature, isStrict);
+        SqlFunction function =
+                new SqlFunction(
+                        (int) routine.oid(),
+                        qualifiedName(routine),
+                        signature.argumentTypes(),
+                        false,
+                        signature.resultType(),
+                        isStrict,
+                        routine.attributes().volatility(),
+                        routine.returnsSet(),
+                        Parameters.NONE,
+                        _ -> implementation);
+        return new ResolvedFunction(
+                function, signature.argumentTypes(), signature.resultType(), implementation);
+    }
+
+    /// The planner and the executor know some built-in routines by their names.
+    static String qualifiedName(RoutineDescriptor routine) {
+        return routine.schema() + "." + routine.name();
+    }
+
+    /// The call of a routine that returns `record`, told which fields a column definition list expects.
+    public static Expr returning(Expr.Call call, List<SqlType.Field> fields, Schema schema) {
+        RoutineDescriptor routine =
+                Check.present(schema.routine(call.callee().oid()), "it was just resolved");
+        return new Expr.Call(
+                Callee.of(
+                        function(
+                                routine,
+                                new Signature(
+                                        call.callee().argumentTypes(),
+                                        RoutineTypes.record(fields)))),
+                call.children());
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorate.sql.bind.routine;
+
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.bind.scope.Binding;
+import io.quorate.sql.bind.scope.Place;
+import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.TypeDescriptor;
+import io.quorate.sql.parse.ast.Expression;
+
+/// What binding a call needs of the binder of expressions.
+public interface Subexpressions {
+    Expr bind(Binding binding, Scope scope, Place place, Expression expression);
+
+    /// A value of the base type as one of the domain.
+    Expr checked(Expr value, TypeDescriptor.DomainType domain);
+}

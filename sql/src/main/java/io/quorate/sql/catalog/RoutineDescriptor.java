@@ -1,0 +1,185 @@
+package io.quorate.sql.catalog;
+
+import io.quorate.sql.function.Volatility;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// A user's function, procedure or aggregate. It refers to types by oid, so it need not change with them;
+/// [RoutineTypes] resolves those.
+///
+/// @param typeOid of the result: with several output parameters `record`, for a procedure without any `void`
+public record RoutineDescriptor(
+        long oid,
+        String schema,
+        String name,
+        Kind kind,
+        List<Parameter> parameters,
+        long typeOid,
+        boolean returnsSet,
+        Body body,
+        Attributes attributes) {
+    /// Routines are stored from this cluster version on.
+    public static final int CLUSTER_VERSION = 3;
+
+    public static final float DEFAULT_COST = 100;
+    public static final float DEFAULT_ROWS = 1_000;
+
+    public static final String SQL = "sql";
+    public static final String PLPGSQL = "plpgsql";
+
+    public RoutineDescriptor {
+        parameters = List.copyOf(parameters);
+    }
+
+    /// The order is that of the stored numbers.
+    public enum Kind {
+        FUNCTION,
+        PROCEDURE,
+        AGGREGATE;
+
+        /// As messages call it.
+        public String noun() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// The order is that of the stored numbers.
+    public enum Mode {
+        IN,
+        OUT,
+        INOUT,
+        VARIADIC,
+        /// A column of `RETURNS TABLE`.
+        TABLE;
+
+        public boolean isInput() {
+            return this == IN || this == INOUT || this == VARIADIC;
+        }
+
+        public boolean isOutput() {
+            return this == OUT || this == INOUT || this == TABLE;
+        }
+    }
+
+    /// @param name empty if it has none
+    /// @param defaultSql bound SQL
+    public record Parameter(String name, Mode mode, long typeOid, @Nullable String defaultSql) {}
+
+    public sealed interface Body {}
+
+    /// A body in a string, whose names are resolved when it runs.
+    public record Source(String language, String text) implements Body {}
+
+    /// A `RETURN` or `BEGIN ATOMIC` body.
+    ///
+    /// @param statements with qualified names; for `RETURN x` the query `SELECT x`
+    /// @param uses what they depend on
+    public record Standard(boolean isReturn, List<String> statements, List<Use> uses)
+            implements Body {
+        public Standard {
+            statements = List.copyOf(statements);
+            uses = List.copyOf(uses);
+        }
+    }
+
+    /// @param column the number of a column; 0 for the object itself
+    public record Use(long object, int column) {}
+
+    /// How an aggregate is computed.
+    ///
+    /// @param typeOid of the state
+    /// @param finalFunction 0 if the state is the result
+    /// @param combineFunction 0 for none; kept for the catalog, since these aggregates run in one place
+    /// @param initial the text of the first state; null for NULL
+    /// @param hasFinalExtra whether the final function also takes a NULL for each argument
+    public record Aggregation(
+            long transitionFunction,
+            long typeOid,
+            long finalFunction,
+            long combineFunction,
+            @Nullable String initial,
+            boolean hasFinalExtra)
+            implements Body {}
+
+    /// What ALTER FUNCTION can change.
+    ///
+    /// @param parallel the letter of `pg_proc.proparallel`
+    /// @param rows the estimated size of a set; 0 for other results
+    /// @param settings in force during a call
+    public record Attributes(
+            Volatility volatility,
+            boolean isStrict,
+            boolean isSecurityDefiner,
+            boolean isLeakproof,
+            char parallel,
+            float cost,
+            float rows,
+            List<Setting> settings) {
+        public Attributes {
+            settings = List.copyOf(settings);
+        }
+    }
+
+    public record Setting(String name, String value) {}
+
+    /// The parameters that identify it among its overloads.
+    public List<Parameter> inputs() {
+        return parameters.stream().filter(each -> each.mode().isInput()).toList();
+    }
+
+    public List<Parameter> outputs() {
+        return parameters.stream().filter(each -> each.mode().isOutput()).toList();
+    }
+
+    public List<Long> inputTypes() {
+        return inputs().stream().map(Parameter::typeOid).toList();
+    }
+
+    public boolean isVariadic() {
+        return parameters.stream().anyMatch(each -> each.mode() == Mode.VARIADIC);
+    }
+
+    public boolean returnsTrigger() {
+        return typeOid == RoutineTypes.TRIGGER.oid();
+    }
+
+    public String language() {
+        return switch (body) {
+            case Source source -> source.language();
+            case Standard _ -> SQL;
+            case Aggregation _ -> "internal";
+        };
+    }
+
+    /// The types of its signature and, of an aggregate, its functions and the type of its state.
+    public List<Long> referencedOids() {
+        List<Long> oids = new ArrayList<>(List.of(typeOid));
+        parameters.forEach(each -> oids.add(each.typeOid()));
+        if (body instanceof Aggregation steps) {
+            oids.addAll(
+                    List.of(
+                            steps.transitionFunction(),
+                            steps.typeOid(),
+                            steps.finalFunction(),
+                            steps.combineFunction()));
+        }
+        return oids;
+    }
+
+    public RoutineDescriptor withName(String newSchema, String newName) {
+        return new RoutineDescriptor(
+                oid, newSchema, newName, kind, parameters, typeOid, returnsSet, body, attributes);
+    }
+
+    public RoutineDescriptor withBody(Body newBody) {
+        return new RoutineDescriptor(
+                oid, schema, name, kind, parameters, typeOid, returnsSet, newBody, attributes);
+    }
+
+    public RoutineDescriptor withAttributes(Attributes newAttributes) {
+        return new RoutineDescriptor(
+                oid, schema, name, kind, parameters, typeOid, returnsSet, body, newAttributes);
+    }
+}

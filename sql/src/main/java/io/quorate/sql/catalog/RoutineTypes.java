@@ -1,0 +1,139 @@
+package io.quorate.sql.catalog;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.parse.print.Identifiers;
+import io.quorate.sql.type.SqlType;
+import io.quorate.sql.type.TypeCategory;
+import io.quorate.sql.type.TypeKind;
+import io.quorate.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/// The types that the oids in a [RoutineDescriptor] stand for. Besides those of columns, they may be `trigger` and the
+/// row types of views.
+public final class RoutineTypes {
+    /// No value has this type, so it is only known as a routine's result.
+    public static final SqlType TRIGGER =
+            new SqlType(2279, "trigger", TypeKind.VOID, TypeCategory.PSEUDO, false, 4, 0, null, -1);
+
+    private RoutineTypes() {}
+
+    /// For a domain its base type. Throws UNDEFINED_OBJECT if the type was dropped.
+    public static SqlType of(long oid, Schema schema) {
+        SqlType type = oid == TRIGGER.oid() ? TRIGGER : schema.typeByOid((int) oid);
+        if (type != null) {
+            return type;
+        }
+        if (!(schema.relation(oid) instanceof ViewDescriptor view)) {
+            throw new QuorateException(
+                    ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
+        }
+        List<SqlType.Field> fields = new ArrayList<>();
+        view.columns()
+                .forEach(column ->
+                        fields.add(
+                                new SqlType.Field(
+                                        fields.size() + 1, column.name(), column.type())));
+        return SqlType.compositeOf((int) oid, view.name(), 0, fields);
+    }
+
+    /// The type of a call. That of several output parameters, and of a procedure's one, is `record` with their fields.
+    ///
+    /// @param actual replaces polymorphic types
+    public static SqlType result(
+            RoutineDescriptor routine, Schema schema, UnaryOperator<SqlType> actual) {
+        List<RoutineDescriptor.Parameter> outputs = routine.outputs();
+        if (outputs.isEmpty()
+                || (outputs.size() == 1 && routine.kind() != RoutineDescriptor.Kind.PROCEDURE)) {
+            return actual.apply(of(routine.typeOid(), schema));
+        }
+        List<SqlType.Field> fields = new ArrayList<>();
+        for (RoutineDescriptor.Parameter output : outputs) {
+            int number = fields.size() + 1;
+            fields.add(
+                    new SqlType.Field(
+                            number,
+                            output.name().isEmpty() ? "column" + number : output.name(),
+                            actual.apply(of(output.typeOid(), schema))));
+        }
+        return record(fields);
+    }
+
+    /// `record`, with fields that are known at one place of call.
+    public static SqlType record(List<SqlType.Field> fields) {
+        SqlType record = SqlType.RECORD;
+        return new SqlType(
+                record.oid(),
+                record.name(),
+                record.kind(),
+                record.category(),
+                false,
+                record.lengthBytes(),
+                record.arrayOid(),
+                null,
+                -1,
+                fields);
+    }
+
+    /// As `format_type` writes it: qualified unless the search path finds it.
+    public static String format(long oid, Schema schema, List<String> searchPath) {
+        SqlType builtIn = oid == TRIGGER.oid() ? TRIGGER : Types.byOid((int) oid);
+        if (builtIn != null) {
+            return builtIn.format().replace("bpchar", "character");
+        }
+        TypeDescriptor element = schema.typeOfElements(oid);
+        if (element != null) {
+            return format(element.oid(), schema, searchPath) + "[]";
+        }
+        TypeDescriptor type = schema.typeOrRowType(oid);
+        if (type != null) {
+            TypeDescriptor found = schema.findTypeOrRowType(null, type.name(), searchPath);
+            return name(type.schema(), type.name(), found != null && found.oid() == oid);
+        }
+        Relation view = schema.relation(oid);
+        return view == null
+                ? "???"
+                : name(
+                        view.schema(),
+                        view.name(),
+                        view.equals(schema.find(null, view.name(), searchPath)));
+    }
+
+    private static String name(String schema, String name, boolean isVisible) {
+        return isVisible && Types.byName(name) == null
+                ? Identifiers.quote(name)
+                : Identifiers.quote(List.of(schema, name));
+    }
+
+    /// The input types, as `integer,text`.
+    public static String formatInputs(
+            RoutineDescriptor routine, Schema schema, List<String> searchPath) {
+        return routine.inputTypes().stream()
+                .map(oid -> format(oid, schema, searchPath))
+                .collect(Collectors.joining(","));
+    }
+
+    /// As `regprocedure` writes it: `f(integer,text)`.
+    public static String signature(
+            RoutineDescriptor routine, Schema schema, List<String> searchPath) {
+        return (isVisible(routine, schema, searchPath)
+                        ? Identifiers.quote(routine.name())
+                        : Identifiers.quote(List.of(routine.schema(), routine.name())))
+                + "("
+                + formatInputs(routine, schema, searchPath)
+                + ")";
+    }
+
+    /// Whether no other user's routine hides it on the search path.
+    public static boolean isVisible(
+            RoutineDescriptor routine, Schema schema, List<String> searchPath) {
+        return schema.findRoutines(null, routine.name(), searchPath).stream()
+                .filter(each -> each.inputTypes().equals(routine.inputTypes()))
+                .findFirst()
+                .filter(each -> each.oid() == routine.oid())
+                .isPresent();
+    }
+}

@@ -1,0 +1,300 @@
+package io.quorate.sql.ddl.routine;
+
+import io.quorate.common.check.Check;
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.access.StatementPrivileges;
+import io.quorate.sql.bind.routine.RoutineLookup;
+import io.quorate.sql.catalog.CommentTarget;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.RoutineTypes;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.ddl.resolve.DdlErrors;
+import io.quorate.sql.ddl.role.Grants;
+import io.quorate.sql.ddl.role.Ownership;
+import io.quorate.sql.ddl.schema.SchemaTransaction;
+import io.quorate.sql.ddl.table.Dependents;
+import io.quorate.sql.parse.ast.AlterAction;
+import io.quorate.sql.parse.ast.ObjectKind;
+import io.quorate.sql.parse.ast.Persistence;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.RoutineCommand;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Authorizes and carries out one statement on routines.
+public final class RoutineChanges {
+    private final RoutineSession session;
+    private final SchemaTransaction changes;
+    private final Function<QualifiedName, String> creationSchema;
+    private final RoutineLookup lookup;
+    private final StatementPrivileges privileges;
+
+    /// @param creationSchema gives the schema for a new object of a name
+    public RoutineChanges(RoutineSession session, Function<QualifiedName, String> creationSchema) {
+        this.session = session;
+        this.creationSchema = creationSchema;
+        changes = session.changes();
+        lookup = session.definitions().routines();
+        privileges =
+                new StatementPrivileges(changes.known(), session.searchPath(), session.principal());
+    }
+
+    /// Returns the command tag.
+    public String run(RoutineCommand command) {
+        switch (command) {
+            case RoutineCommand.Create create -> {
+                String schema = schemaFor(create.name());
+                RoutineDescriptor routine =
+                        store(
+                                new RoutineBuilder(session, schema).routine(create),
+                                create.orReplace());
+                if (create.body() != null) {
+                    routine =
+                            routine.withBody(StandardBodies.bound(routine, create.body(), session));
+                    changes.put(routine);
+                }
+                if (create.body() != null
+                        || session.setting("check_function_bodies").equals("on")) {
+                    session.validate(routine);
+                }
+                return "CREATE " + create.kind().sql();
+            }
+            case RoutineCommand.CreateAggregate create -> {
+                store(
+                        new AggregateBuilder(session, schemaFor(create.name())).aggregate(create),
+                        create.orReplace());
+                return "CREATE AGGREGATE";
+            }
+            case RoutineCommand.Alter alter -> {
+                RoutineDescriptor routine = owned(alter.kind(), alter.routine());
+                if (routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
+                    throw isAggregate(routine);
+                }
+                put(
+                        routine.withAttributes(
+                                new RoutineClauses(alter.clauses(), session)
+                                        .applyTo(
+                                                routine.attributes(),
+                                                routine.kind(),
+                                                routine.returnsSet())));
+                return "ALTER " + alter.kind().sql();
+            }
+            case RoutineCommand.Move move -> {
+                move(owned(move.kind(), move.routine()), move.action());
+                return "ALTER " + move.kind().sql();
+            }
+            case RoutineCommand.Drop drop -> {
+                drop(drop);
+                return "DROP " + drop.kind().sql();
+            }
+            case RoutineCommand.Comment comment -> {
+                String text = comment.text();
+                changes.comment(
+                        new CommentTarget(
+                                CommentTarget.ROUTINE,
+                                owned(comment.kind(), comment.routine()).oid(),
+                                0),
+                        text == null || text.isEmpty() ? null : text);
+                return "COMMENT";
+            }
+            case RoutineCommand.Grant grant -> {
+                new Grants(grant.rights(), session)
+                        .run(
+                                grant.routines().stream()
+                                        .map(each -> lasting(require(grant.rights().kind(), each)))
+                                        .toList());
+                return grant.rights().revoke() ? "REVOKE" : "GRANT";
+            }
+        }
+    }
+
+    private String schemaFor(QualifiedName name) {
+        if (session.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION) {
+            throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "functions and procedures need cluster version "
+                                    + RoutineDescriptor.CLUSTER_VERSION)
+                    .withHint("Upgrade all nodes first.");
+        }
+        changes.known().refuseOtherDatabase(name.parts());
+        privileges.requireCreate(Persistence.PERMANENT, name);
+        return creationSchema.apply(name);
+    }
+
+    /// Gives a new routine its oid: that of the routine that it replaces, if any.
+    private RoutineDescriptor store(RoutineDescriptor made, boolean orReplace) {
+        RoutineDescriptor old = sameSignature(made);
+        if (old != null && !orReplace) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_FUNCTION,
+                    "function \"" + made.name() + "\" already exists with same argument types");
+        }
+        if (old != null) {
+            session.principal().requireOwner(Securable.of(old));
+            Replacement.check(old, made, session);
+        }
+        RoutineDescriptor routine =
+                new RoutineDescriptor(
+                        old == null ? session.newId() : old.oid(),
+                        made.schema(),
+                        made.name(),
+                        made.kind(),
+                        made.parameters(),
+                        made.typeOid(),
+                        made.returnsSet(),
+                        made.body(),
+                        made.attributes());
+        put(routine);
+        return routine;
+    }
+
+    private void put(RoutineDescriptor routine) {
+        // A temporary object has no owner to run as.
+        if (routine.attributes().isSecurityDefiner() && Schema.isTemporary(routine.schema())) {
+            throw DdlErrors.unsupported("SECURITY DEFINER for a temporary function", 0);
+        }
+        changes.put(routine);
+    }
+
+    private @Nullable RoutineDescriptor sameSignature(RoutineDescriptor routine) {
+        return changes.known().findRoutines(routine.schema(), routine.name(), List.of()).stream()
+                .filter(each -> each.inputTypes().equals(routine.inputTypes()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void move(RoutineDescriptor routine, AlterAction action) {
+        privileges.alter(Securable.of(routine), action);
+        switch (action) {
+            case AlterAction.OwnerTo change ->
+                    Ownership.change(lasting(routine).oid(), change.owner(), session);
+            case AlterAction.RenameTo rename ->
+                    rename(routine.withName(routine.schema(), rename.name().text()));
+            case AlterAction.SetSchema set -> {
+                String to = set.schema().text();
+                if (Schema.isTemporary(to) || Schema.isTemporary(routine.schema())) {
+                    throw new QuorateException(
+                            ErrorCode.FEATURE_NOT_SUPPORTED,
+                            "cannot move objects into or out of temporary schemas");
+                }
+                if (!to.equals(routine.schema())) {
+                    rename(
+                            routine.withName(
+                                    creationSchema.apply(
+                                            new QualifiedName(List.of(to, routine.name()), 0)),
+                                    routine.name()));
+                }
+            }
+            default -> throw Check.unreachable("the parser gives one of these");
+        }
+    }
+
+    private void rename(RoutineDescriptor renamed) {
+        if (sameSignature(renamed) != null) {
+            throw new QuorateException(
+                    ErrorCode.DUPLICATE_FUNCTION,
+                    "function %s(%s) already exists in schema \"%s\""
+                            .formatted(
+                                    renamed.name(),
+                                    RoutineTypes.formatInputs(
+                                                    renamed, changes.known(), session.searchPath())
+                                            .replace(",", ", "),
+                                    renamed.schema()));
+        }
+        changes.put(renamed);
+    }
+
+    private void drop(RoutineCommand.Drop drop) {
+        Set<RoutineDescriptor> routines = new LinkedHashSet<>();
+        for (RoutineCommand.Signature signature : drop.routines()) {
+            RoutineDescriptor routine =
+                    drop.ifExists()
+                            ? findOrNotice(drop.kind(), signature)
+                            : require(drop.kind(), signature);
+            if (routine != null) {
+                if (drop.kind() == ObjectKind.FUNCTION
+                        && routine.kind() == RoutineDescriptor.Kind.AGGREGATE) {
+                    throw isAggregate(routine)
+                            .withHint("Use DROP AGGREGATE to drop aggregate functions.");
+                }
+                privileges.drop(Securable.of(routine));
+                routines.add(routine);
+            }
+        }
+        new Dependents(session).dropRoutines(List.copyOf(routines), drop.cascade());
+    }
+
+    /// A missing schema or type means that the routine is missing too.
+    private @Nullable RoutineDescriptor findOrNotice(
+            ObjectKind kind, RoutineCommand.Signature signature) {
+        requireUsage(signature.name());
+        String missing;
+        try {
+            RoutineDescriptor routine = lookup.find(kind, signature);
+            if (routine != null) {
+                return routine;
+            }
+            List<RoutineCommand.Parameter> parameters =
+                    Objects.requireNonNullElse(signature.parameters(), List.of());
+            missing =
+                    "%s %s(%s) does not exist"
+                            .formatted(
+                                    kind.sql().toLowerCase(Locale.ROOT),
+                                    String.join(".", signature.name().parts()),
+                                    parameters.stream()
+                                            .filter(each -> !"out".equals(each.mode()))
+                                            .map(each -> each.type().name())
+                                            .map(type ->
+                                                    String.join(".", type.name().parts())
+                                                            + (type.isArray() ? "[]" : ""))
+                                            .collect(Collectors.joining(",")));
+        } catch (QuorateException error) {
+            if (error.code() != ErrorCode.INVALID_SCHEMA_NAME
+                    && error.code() != ErrorCode.UNDEFINED_OBJECT) {
+                throw error;
+            }
+            missing = error.message();
+        }
+        session.notice("00000", missing + ", skipping");
+        return null;
+    }
+
+    private RoutineDescriptor owned(ObjectKind kind, RoutineCommand.Signature signature) {
+        RoutineDescriptor routine = require(kind, signature);
+        session.principal().requireOwner(Securable.of(routine));
+        return routine;
+    }
+
+    private RoutineDescriptor require(ObjectKind kind, RoutineCommand.Signature signature) {
+        requireUsage(signature.name());
+        return lookup.require(kind, signature);
+    }
+
+    private void requireUsage(QualifiedName name) {
+        if (!name.qualifier().isEmpty()) {
+            session.principal()
+                    .requireOnSchema(RightsDescriptor.Right.USAGE, name.qualifier().getLast());
+        }
+    }
+
+    private static Securable lasting(RoutineDescriptor routine) {
+        if (Schema.isTemporary(routine.schema())) {
+            throw DdlErrors.unsupported("a privilege on a temporary object", 0);
+        }
+        return Securable.of(routine);
+    }
+
+    private static QuorateException isAggregate(RoutineDescriptor routine) {
+        return new QuorateException(
+                ErrorCode.WRONG_OBJECT_TYPE, "\"" + routine.name() + "\" is an aggregate function");
+    }
+}

@@ -1,0 +1,20 @@
+package io.quorate.sql.ddl.routine;
+
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.ddl.schema.DdlSession;
+import io.quorate.sql.parse.ast.SessionStatement;
+import java.util.Map;
+
+/// What the statements on routines need of a session, beyond what other changes do.
+public interface RoutineSession extends DdlSession {
+    /// The defaults of a database, role or routine after the SET or RESET of a statement.
+    Map<String, String> changedDefaults(Map<String, String> defaults, SessionStatement change);
+
+    /// Throws UNDEFINED_OBJECT.
+    String setting(String name);
+
+    /// Has a routine's language check its body. The routine is in the schema already, so it may call itself.
+    void validate(RoutineDescriptor routine);
+
+    int clusterVersion();
+}

@@ -1,0 +1,153 @@
+package io.quorate.sql.routine;
+
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.algebra.OutputColumn;
+import io.quorate.sql.nested.BodyRows;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.BodyStatement;
+import io.quorate.sql.nested.Variables;
+import io.quorate.sql.type.TypeKind;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// `LANGUAGE sql`: runs the statements in order, and returns the rows of the last.
+public final class SqlLanguage implements Language {
+    /// What a session keeps of a routine.
+    private static final class Prepared {
+        final List<BodyStatement> statements;
+
+        /// For the columns that the last statement had when it last ran.
+        @Nullable SqlResult result;
+
+        Prepared(TypedRoutine routine, BodyRunner runner) {
+            statements =
+                    SqlBodies.parse(routine.descriptor()).stream()
+                            .map(parsed -> runner.prepare(parsed.text(), parsed.statement()))
+                            .toList();
+        }
+
+        SqlResult resultOf(TypedRoutine routine, @Nullable List<OutputColumn> columns) {
+            if (result == null || !result.isFor(columns)) {
+                result = new SqlResult(routine, columns);
+            }
+            return result;
+        }
+    }
+
+    /// With polymorphic parameters, only the syntax can be checked.
+    @Override
+    public void validate(TypedRoutine routine, BodyRunner runner) {
+        try {
+            Prepared body = new Prepared(routine, runner);
+            if (routine.inputs().stream().anyMatch(each -> each.type().type().isPolymorphic())) {
+                return;
+            }
+            Variables parameters =
+                    new ParameterVariables(routine, new Object[routine.inputs().size()]);
+            List<OutputColumn> columns = null;
+            for (BodyStatement statement : body.statements) {
+                columns = runner.describe(statement, parameters);
+            }
+            body.resultOf(routine, columns);
+        } catch (QuorateException error) {
+            throw error.position() > 0
+                    ? error.withPosition(0)
+                    : BodyRunner.within(error, named(routine));
+        }
+    }
+
+    @Override
+    public @Nullable Object call(
+            TypedRoutine routine, @Nullable Object[] arguments, BodyRunner runner) {
+        @Nullable Object[] first = new Object[1];
+        run(routine, arguments, runner, 1, value -> first[0] = value);
+        return first[0];
+    }
+
+    @Override
+    public void callForSet(
+            TypedRoutine routine,
+            @Nullable Object[] arguments,
+            BodyRunner runner,
+            Consumer<@Nullable Object> results) {
+        run(routine, arguments, runner, 0, results);
+    }
+
+    /// @param rowsMax of the last statement; 0 for all
+    private static void run(
+            TypedRoutine routine,
+            @Nullable Object[] arguments,
+            BodyRunner runner,
+            int rowsMax,
+            Consumer<@Nullable Object> results) {
+        int number = 0;
+        try {
+            Prepared body =
+                    runner.cached(
+                            routine,
+                            Prepared.class,
+                            SqlBodies.length(routine.descriptor()),
+                            () -> new Prepared(routine, runner));
+            Variables parameters = new ParameterVariables(routine, arguments);
+            if (body.statements.isEmpty()) {
+                body.resultOf(routine, null);
+            }
+            for (BodyStatement statement : body.statements) {
+                if (++number < body.statements.size()) {
+                    runner.run(statement, parameters, 0, BodyRunner.RowSink.DISCARD);
+                } else if (SqlResult.hasDomains(routine)) {
+                    runChecked(routine, body, parameters, runner, rowsMax, results);
+                } else {
+                    boolean isVoid = routine.result().type().kind() == TypeKind.VOID;
+                    BodyRunner.Result ran =
+                            runner.run(
+                                    statement,
+                                    parameters,
+                                    isVoid ? 0 : rowsMax,
+                                    (columns, row) -> {
+                                        SqlResult result = body.resultOf(routine, columns);
+                                        if (!result.isDiscarded()) {
+                                            results.accept(result.valueOf(row, runner.format()));
+                                        }
+                                    });
+                    body.resultOf(routine, ran.columns());
+                }
+            }
+        } catch (QuorateException error) {
+            throw BodyRunner.within(
+                    error,
+                    named(routine)
+                            + (number == 0 || error.position() > 0
+                                    ? " during startup"
+                                    : " statement " + number));
+        }
+    }
+
+    /// Checking a domain may run statements, so the last one is read through a cursor.
+    private static void runChecked(
+            TypedRoutine routine,
+            Prepared body,
+            Variables parameters,
+            BodyRunner runner,
+            int rowsMax,
+            Consumer<@Nullable Object> results) {
+        BodyStatement last = body.statements.getLast();
+        SqlResult result = body.resultOf(routine, runner.describe(last, parameters));
+        try (BodyRows rows = runner.open(last, parameters)) {
+            for (int count = 0; rowsMax == 0 || count < rowsMax; count++) {
+                @Nullable Object[] row = rows.next();
+                if (row == null) {
+                    return;
+                }
+                Object value = result.valueOf(row, runner.format());
+                result.checkDomains(value, runner);
+                results.accept(value);
+            }
+        }
+    }
+
+    private static String named(TypedRoutine routine) {
+        return "SQL function \"" + routine.descriptor().name() + "\"";
+    }
+}

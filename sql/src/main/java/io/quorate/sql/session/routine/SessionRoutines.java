@@ -1,0 +1,219 @@
+package io.quorate.sql.session.routine;
+
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
+import io.quorate.sql.access.Acls;
+import io.quorate.sql.access.Principal;
+import io.quorate.sql.access.Securable;
+import io.quorate.sql.bind.routine.RoutineLookup;
+import io.quorate.sql.catalog.RightsDescriptor;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.function.Signature;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.nested.RoutineHost;
+import io.quorate.sql.nested.RowStore;
+import io.quorate.sql.routine.Language;
+import io.quorate.sql.routine.SqlLanguage;
+import io.quorate.sql.routine.TypedRoutine;
+import io.quorate.sql.session.state.SessionScope;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Calls routines: checks the privilege, takes on the role and the settings, and hands the body to its language. For the
+/// session's thread.
+public final class SessionRoutines {
+    /// How many routines, and how many sets of types for each, are remembered.
+    private static final int ROUTINES_MAX = 1_024;
+
+    private static final int SIGNATURES_MAX = 16;
+
+    private final SessionScope session;
+    private final Map<String, Language> languages =
+            Map.of(RoutineDescriptor.SQL, new SqlLanguage());
+    private final Map<Integer, List<Known>> known = new HashMap<>();
+
+    private static final class Known {
+        final Signature signature;
+        final TypedRoutine routine;
+
+        /// Stands for a role in one version of the catalog.
+        @Nullable Principal lastAllowed;
+
+        Known(Signature signature, TypedRoutine routine) {
+            this.signature = signature;
+            this.routine = routine;
+        }
+    }
+
+    public SessionRoutines(SessionScope session) {
+        this.session = session;
+    }
+
+    /// Calls a function from an expression. A set is computed whole, and returned as an iterator.
+    ///
+    /// @param schema that the calling statement is bound against
+    public @Nullable Object call(
+            RoutineHost host,
+            Schema schema,
+            int oid,
+            Signature signature,
+            @Nullable Object[] arguments) {
+        TypedRoutine routine = authorized(schema, oid, signature);
+        RoutineDescriptor descriptor = routine.descriptor();
+        Language language = languageOf(descriptor);
+        RowStore results = descriptor.returnsSet() ? host.newRowStore() : null;
+        return asDeclared(
+                descriptor,
+                schema,
+                () -> {
+                    try (BodyRunner runner = host.enter(descriptor.attributes().volatility())) {
+                        if (results == null) {
+                            return language.call(routine, arguments, runner);
+                        }
+                        language.callForSet(
+                                routine,
+                                arguments,
+                                runner,
+                                value -> results.add(new @Nullable Object[] {value}));
+                        return valuesOf(results.read());
+                    }
+                });
+    }
+
+    /// Returns the row of its output parameters, if it has any.
+    ///
+    /// @param enter begins the call, and is told whether the procedure may end the transaction
+    public @Nullable Object callProcedure(
+            Function<Boolean, BodyRunner> enter,
+            Schema schema,
+            int oid,
+            Signature signature,
+            @Nullable Object[] arguments) {
+        TypedRoutine routine = authorized(schema, oid, signature);
+        RoutineDescriptor.Attributes attributes = routine.descriptor().attributes();
+        return asDeclared(
+                routine.descriptor(),
+                schema,
+                () -> {
+                    try (BodyRunner runner =
+                            enter.apply(
+                                    !attributes.isSecurityDefiner()
+                                            && attributes.settings().isEmpty())) {
+                        return languageOf(routine.descriptor()).call(routine, arguments, runner);
+                    }
+                });
+    }
+
+    /// Checks the body of a routine that is being defined, under its settings.
+    public void validate(RoutineHost host, Schema schema, RoutineDescriptor routine) {
+        TypedRoutine declared = TypedRoutine.declared(routine, schema, session.searchPath());
+        withSettings(
+                routine.attributes().settings(),
+                () -> {
+                    try (BodyRunner runner = host.enter(routine.attributes().volatility())) {
+                        languageOf(routine).validate(declared, runner);
+                        return null;
+                    }
+                });
+    }
+
+    private Language languageOf(RoutineDescriptor routine) {
+        Language language = languages.get(routine.language());
+        if (language == null) {
+            throw new QuorateException(
+                    ErrorCode.FEATURE_NOT_SUPPORTED,
+                    "LANGUAGE " + routine.language() + " is not supported");
+        }
+        return language;
+    }
+
+    private TypedRoutine authorized(Schema schema, int oid, Signature signature) {
+        RoutineDescriptor descriptor = schema.routine(oid);
+        if (descriptor == null) {
+            throw RoutineLookup.dropped(oid);
+        }
+        Known entry = typed(descriptor, signature, schema);
+        Principal principal = session.principal();
+        if (entry.lastAllowed != principal) {
+            // An old snapshot may still show a routine that was dropped with its grants.
+            Principal checked =
+                    principal.schema().routine(oid) == null
+                            ? Principal.of(schema, principal.oid())
+                            : principal;
+            checked.require(RightsDescriptor.Right.EXECUTE, Securable.of(descriptor));
+            entry.lastAllowed = principal;
+        }
+        return entry.routine;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Versions of a catalog share what has not changed.
+    private Known typed(RoutineDescriptor descriptor, Signature signature, Schema schema) {
+        List<Known> entries = known.getOrDefault((int) descriptor.oid(), List.of());
+        for (Known entry : entries) {
+            if (entry.routine.descriptor() == descriptor
+                    && (entry.signature == signature || entry.signature.equals(signature))) {
+                return entry;
+            }
+        }
+        if (known.size() >= ROUTINES_MAX) {
+            known.clear();
+        }
+        Known entry =
+                new Known(
+                        signature,
+                        new TypedRoutine(descriptor, signature, schema, session.searchPath()));
+        known.put(
+                (int) descriptor.oid(),
+                Stream.concat(
+                                Stream.of(entry),
+                                entries.stream()
+                                        .filter(each -> each.routine.descriptor() == descriptor))
+                        .limit(SIGNATURES_MAX)
+                        .toList());
+        return entry;
+    }
+
+    /// @param schema has the descriptor, and so the owner that goes with its body
+    private @Nullable Object asDeclared(
+            RoutineDescriptor routine, Schema schema, Supplier<@Nullable Object> call) {
+        List<RoutineDescriptor.Setting> settings = routine.attributes().settings();
+        return routine.attributes().isSecurityDefiner()
+                ? session.roles()
+                        .asDefiner(
+                                Acls.owner(schema, routine.oid()),
+                                () -> withSettings(settings, call))
+                : withSettings(settings, call);
+    }
+
+    private @Nullable Object withSettings(
+            List<RoutineDescriptor.Setting> settings, Supplier<@Nullable Object> call) {
+        return settings.isEmpty()
+                ? call.get()
+                : session.settings()
+                        .during(
+                                settings.getFirst().name(),
+                                settings.getFirst().value(),
+                                () -> withSettings(settings.subList(1, settings.size()), call));
+    }
+
+    private static Iterator<@Nullable Object> valuesOf(Iterator<@Nullable Object[]> rows) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return rows.hasNext();
+            }
+
+            @Override
+            public @Nullable Object next() {
+                return rows.next()[0];
+            }
+        };
+    }
+}

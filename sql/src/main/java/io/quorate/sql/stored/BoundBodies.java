@@ -1,0 +1,144 @@
+package io.quorate.sql.stored;
+
+import io.quorate.common.check.Check;
+import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.parse.Parser;
+import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
+import io.quorate.sql.parse.ast.Name;
+import io.quorate.sql.parse.ast.Node;
+import io.quorate.sql.parse.ast.QualifiedName;
+import io.quorate.sql.parse.ast.Query;
+import io.quorate.sql.parse.ast.Statement;
+import io.quorate.sql.parse.ast.Statements;
+import io.quorate.sql.parse.ast.TableExpression;
+import io.quorate.sql.parse.ast.Trees;
+import io.quorate.sql.parse.ast.TypeName;
+import io.quorate.sql.parse.print.AstPrinter;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The statements of a `RETURN` or `BEGIN ATOMIC` body as they are stored. Routines, types and `reg…` constants are bound
+/// to their oids. Relations are only qualified, so that a statement runs like any other; they cannot be renamed under it.
+public final class BoundBodies {
+    private final Resolution resolution;
+    private final Schema schema;
+    private final List<String> searchPath;
+    private final Set<Long> relations = new LinkedHashSet<>();
+
+    /// @param relations the oids of those that it names
+    public record Stored(String text, Set<Long> relations) {}
+
+    private BoundBodies(Resolution resolution, Schema schema, List<String> searchPath) {
+        this.resolution = resolution;
+        this.schema = schema;
+        this.searchPath = searchPath;
+    }
+
+    /// @param statement a query or a change of rows, with what binding it found
+    public static Stored write(
+            Statement statement, Resolution resolution, Schema schema, List<String> searchPath) {
+        BoundBodies writer = new BoundBodies(resolution, schema, searchPath);
+        return new Stored(print((Statement) writer.visit(statement)), writer.relations);
+    }
+
+    public static String print(Statement statement) {
+        return statement instanceof Query query
+                ? AstPrinter.query(query)
+                : AstPrinter.data((DataStatement) statement);
+    }
+
+    private Node visit(Node node) {
+        Expr.Constant literal = resolution.literals.get(node);
+        if (literal != null
+                && literal.value() != null
+                && Dependencies.OBJECT_TYPES.contains(literal.type().oid())) {
+            return BoundSql.write(BoundSql.Value.of(literal.type(), literal.value()));
+        }
+        Long oid = resolution.userTypes.get(node);
+        String name = resolution.outputNames.get(node);
+        return switch (node) {
+            case TypeName type when oid != null ->
+                    new TypeName(BoundSql.name(oid), List.of(), type.arrayBounds(), null, false, 0);
+            case Expression.FunctionCall call -> call(call);
+            case Query.SelectItem item
+                    when item.alias() == null
+                            && item.expression() instanceof Expression.Cast
+                            && name != null ->
+                    new Query.SelectItem(
+                            (Expression) visit(item.expression()), new Name(name, 0), 0);
+            case TableExpression.TableReference reference
+                    when resolution.relations.containsKey(reference) ->
+                    qualified(reference, reference.name());
+            case DataStatement.Insert insert -> qualified(insert, insert.table());
+            case DataStatement.Update update -> withTarget(update, update.table());
+            case DataStatement.Delete delete -> withTarget(delete, delete.table());
+            case DataStatement.Merge merge -> withTarget(merge, merge.table());
+            default -> Trees.mapChildren(node, this::visit);
+        };
+    }
+
+    private Node call(Expression.FunctionCall call) {
+        BoundSql.Form form = BoundSql.read(call);
+        if (form != null) {
+            return form instanceof BoundSql.RoutineCall bound
+                    ? routine(bound.oid(), bound.call())
+                    : call;
+        }
+        RoutineDescriptor routine = resolution.routines.get(call);
+        if (routine != null) {
+            return routine((int) routine.oid(), call);
+        }
+        Expression.FunctionCall visited =
+                (Expression.FunctionCall) Trees.mapChildren(call, this::visit);
+        return call.name().qualifier().equals(List.of("information_schema"))
+                ? visited
+                : BoundSqlWriter.renamed(visited, QualifiedName.system(call.name().last(), 0));
+    }
+
+    private Node routine(int oid, Expression.FunctionCall call) {
+        return BoundSql.write(
+                new BoundSql.RoutineCall(
+                        oid, (Expression.FunctionCall) Trees.mapChildren(call, this::visit)));
+    }
+
+    private Node withTarget(Node change, TableExpression.TableReference target) {
+        return Trees.mapChildren(
+                change, child -> child == target ? qualified(target, target.name()) : visit(child));
+    }
+
+    private Node qualified(Node node, QualifiedName name) {
+        Relation relation =
+                Check.present(
+                        schema.find(
+                                name.qualifier().isEmpty() ? null : name.qualifier().getLast(),
+                                name.last(),
+                                searchPath),
+                        "it was bound");
+        relations.add(relation.oid());
+        return Trees.mapChildren(
+                node,
+                child ->
+                        child == name
+                                ? Statements.name(relation.schema(), relation.name())
+                                : visit(child));
+    }
+
+    /// As users see it.
+    public static Statement deparse(String text, Deparser deparser) {
+        return (Statement) unqualified(deparser.visit(Parser.parseStatement(text)));
+    }
+
+    private static Node unqualified(Node node) {
+        Node shown = Trees.mapChildren(node, BoundBodies::unqualified);
+        return shown instanceof Expression.FunctionCall call
+                        && call.syntax() == Expression.FunctionCall.Syntax.CALL
+                        && call.name().qualifier().equals(List.of(Schema.PG_CATALOG))
+                ? BoundSqlWriter.renamed(call, new QualifiedName(List.of(call.name().last()), 0))
+                : shown;
+    }
+}
