@@ -10,6 +10,10 @@ import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Isolation;
 import io.quorate.txn.api.LockMode;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.buffer.MutationBuffer;
@@ -20,6 +24,7 @@ import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.LeafTransactions.Receipt;
 import io.quorate.txn.read.ReadSet;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -412,6 +417,11 @@ final class PercolatorTransaction implements InternalTransaction {
     @Override
     public List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
         return locking.lock(keys, mode, wait);
+    }
+
+    @Override
+    public BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
+        return locking.lockInOrder(keys, mode);
     }
 
     @Override

@@ -15,8 +15,10 @@ import io.quorate.txn.buffer.MutationBuffer.Write;
 import io.quorate.txn.call.ValueBudget;
 import io.quorate.txn.read.LockedRows;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -62,6 +64,32 @@ final class RowLocking {
     }
 
     List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait) {
+        return lock(keys, mode, wait, false);
+    }
+
+    BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
+        BitSet present = new BitSet();
+        int start = 0;
+        while (start < keys.size()) {
+            int end = start + 1;
+            while (end < keys.size()
+                    && (!isPessimistic() || shareRequest(keys.get(end - 1), keys.get(end)))) {
+                end++;
+            }
+            for (LockedRow row : lock(keys.subList(start, end), mode, WaitPolicy.WAIT, true)) {
+                present.set(start++, row.value() != null);
+            }
+        }
+        return present;
+    }
+
+    /// A request takes keys in ascending order, all with the same lock to upgrade.
+    private boolean shareRequest(ByteSlice key, ByteSlice next) {
+        return key.compareTo(next) < 0 && Objects.equals(locks.held(key), locks.held(next));
+    }
+
+    private List<LockedRow> lock(
+            List<ByteSlice> keys, RowLock mode, WaitPolicy wait, boolean inOrder) {
         lifetime.checkWritable();
         SortedSet<ByteSlice> fresh = new TreeSet<>();
         SortedSet<ByteSlice> fromSnapshot = new TreeSet<>();
@@ -74,7 +102,12 @@ final class RowLocking {
         Map<ByteSlice, LockedRow> taken =
                 fresh.isEmpty()
                         ? Map.of()
-                        : locks.take(fresh, new HeldLock(mode, snapshots.timestamp()), wait, null);
+                        : locks.take(
+                                fresh,
+                                new HeldLock(mode, snapshots.timestamp()),
+                                wait,
+                                inOrder,
+                                null);
         // A stale run goes on with the values of its snapshot.
         fresh.stream().filter(key -> !taken.containsKey(key)).forEach(fromSnapshot::add);
         // What a lock protects needs no validation, and KEY SHARE must not conflict with an update
@@ -86,7 +119,7 @@ final class RowLocking {
                         : snapshots
                                 .unvalidatedReader()
                                 .getAll(new ArrayList<>(fromSnapshot), budget);
-        List<LockedRow> inOrder = new ArrayList<>(keys.size());
+        List<LockedRow> rows = new ArrayList<>(keys.size());
         for (ByteSlice key : keys) {
             LockedRow row = taken.getOrDefault(key, new LockedRow(false, values.get(key)));
             if (row.value() == null) {
@@ -94,12 +127,12 @@ final class RowLocking {
                 reads.countAsRead(key);
             }
             Write own = buffer.get(key);
-            inOrder.add(
+            rows.add(
                     own != null && !row.skipped()
                             ? new LockedRow(false, budget.keep(own.value()))
                             : row);
         }
-        return new LockedRows(keys, inOrder, mode, this::lockedValue);
+        return new LockedRows(keys, rows, mode, this::lockedValue);
     }
 
     private @Nullable ByteSlice lockedValue(ByteSlice key) {
@@ -177,11 +210,16 @@ final class RowLocking {
                         absent,
                         new HeldLock(mode, snapshots.timestamp()),
                         WaitPolicy.WAIT,
+                        false,
                         key -> reads.duplicateOf(key, options.autocommit()));
             }
             if (!others.isEmpty()) {
                 locks.take(
-                        others, new HeldLock(mode, snapshots.timestamp()), WaitPolicy.WAIT, null);
+                        others,
+                        new HeldLock(mode, snapshots.timestamp()),
+                        WaitPolicy.WAIT,
+                        false,
+                        null);
             }
         }
         deferred.clear();

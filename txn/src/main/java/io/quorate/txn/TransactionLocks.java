@@ -191,11 +191,13 @@ final class TransactionLocks {
     /// Locks keys, given in order, that are not held in that mode yet. Gives no rows for keys among which one has a
     /// newer version: the statement is stale then.
     ///
+    /// @param inOrder see [LockRequest]
     /// @param duplicate the error for a key that exists; null where keys may exist
     SortedMap<ByteSlice, LockedRow> take(
             Collection<ByteSlice> keys,
             HeldLock wanted,
             WaitPolicy wait,
+            boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         keys.forEach(buffer::countLock);
         SortedMap<ByteSlice, LockedRow> rows = new TreeMap<>();
@@ -205,7 +207,14 @@ final class TransactionLocks {
         byLock(keys)
                 .forEach((weaker, some) -> {
                     PessimisticLocker.Result result =
-                            send(some, wanted, weaker.orElse(null), onNewer, wait, duplicate);
+                            send(
+                                    some,
+                                    wanted,
+                                    weaker.orElse(null),
+                                    onNewer,
+                                    wait,
+                                    inOrder,
+                                    duplicate);
                     runs.locked(result);
                     if (!result.metNewer()) {
                         rows.putAll(result.rows());
@@ -218,7 +227,7 @@ final class TransactionLocks {
     @Nullable ByteSlice takeNewest(ByteSlice key, HeldLock least) {
         buffer.countLock(key);
         return Check.present(
-                        send(List.of(key), least, null, OnNewer.READ, WaitPolicy.WAIT, null)
+                        send(List.of(key), least, null, OnNewer.READ, WaitPolicy.WAIT, false, null)
                                 .rows()
                                 .get(key),
                         "the asked key has a row")
@@ -237,6 +246,7 @@ final class TransactionLocks {
                                     null,
                                     OnNewer.FAIL,
                                     WaitPolicy.NOWAIT,
+                                    false,
                                     null));
         } catch (QuorateException error) {
             if (error.code() == ErrorCode.SERIALIZATION_FAILURE
@@ -304,6 +314,7 @@ final class TransactionLocks {
             @Nullable HeldLock upgraded,
             OnNewer onNewer,
             WaitPolicy wait,
+            boolean inOrder,
             @Nullable Function<ByteSlice, QuorateException> duplicate) {
         TransactionAge running = age.get();
         LockRequest request =
@@ -315,6 +326,7 @@ final class TransactionLocks {
                         upgraded,
                         onNewer,
                         wait,
+                        inOrder,
                         timeoutMillis,
                         running::millis,
                         duplicate);

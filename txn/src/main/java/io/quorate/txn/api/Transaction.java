@@ -7,6 +7,7 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,20 @@ public interface Transaction {
 
     /// Locks in the mode UPDATE until the transaction ends: [#rollbackTo] releases neither these locks nor earlier ones.
     List<LockedRow> lock(List<ByteSlice> keys, WaitPolicy wait);
+
+    /// As [#lock] with WAIT for one key after the other: it never waits for a key while it holds a later one of the list, so
+    /// transactions that lock in the same order do not deadlock. Ascending keys share requests.
+    ///
+    /// @return the positions of the keys that have a row
+    default BitSet lockInOrder(List<ByteSlice> keys, RowLock mode) {
+        BitSet present = new BitSet();
+        for (int i = 0; i < keys.size(); i++) {
+            present.set(
+                    i,
+                    lock(List.of(keys.get(i)), mode, WaitPolicy.WAIT).getFirst().value() != null);
+        }
+        return present;
+    }
 
     /// Whether rows that a statement reads and then writes need no [#lock]: their commit finds out whether
     /// another transaction changed them since.

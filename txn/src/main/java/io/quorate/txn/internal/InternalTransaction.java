@@ -6,7 +6,10 @@ import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.Transaction.LatestRow;
+import io.quorate.txn.api.Transaction.LockedRow;
 import io.quorate.txn.api.WaitPolicy;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,9 @@ public interface InternalTransaction extends Transaction, NestingTransaction {
 
     @Override
     List<LockedRow> lock(List<ByteSlice> keys, RowLock mode, WaitPolicy wait);
+
+    @Override
+    BitSet lockInOrder(List<ByteSlice> keys, RowLock mode);
 
     @Override
     @Nullable ByteSlice lockNewest(ByteSlice key, RowLock mode);

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// Two rules keep busy writers from starving a statement. A key that has changed since the snapshot is locked anyway, if
 /// the statement can run again: that run then finds it unchanged. And since a region grants all keys of a request or none,
 /// keys that different transactions hold in turn are waited for one by one.
+///
+/// A request that is [in order][LockRequest#inOrder] asks one region at a time, and always waits key by key.
 final class LockAcquisition {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -96,6 +98,7 @@ final class LockAcquisition {
         this.table = table;
         this.request = request;
         this.wait = wait;
+        this.waitsKeyByKey = request.inOrder();
         this.backoff = new Backoff(calls.env(), 2 * NANOS_PER_MILLI, 200 * NANOS_PER_MILLI);
     }
 
@@ -115,8 +118,13 @@ final class LockAcquisition {
                 primary != null
                         ? primary.length()
                         : part.keys().stream().mapToInt(ByteSlice::length).max().orElse(0);
-        calls.batches(part.keys(), key -> key, key -> key.length() + primaryBytes)
-                .forEach(batch -> open.add(part.of(batch)));
+        List<List<ByteSlice>> batches =
+                calls.batches(part.keys(), key -> key, key -> key.length() + primaryBytes);
+        if (request.inOrder()) {
+            batches.reversed().forEach(batch -> open.addFirst(part.of(batch)));
+        } else {
+            batches.forEach(batch -> open.add(part.of(batch)));
+        }
     }
 
     private void retry(Part part) {
@@ -140,7 +148,9 @@ final class LockAcquisition {
     }
 
     private List<Part> nextParts() {
-        if (table.primary() != null && open.stream().noneMatch(part -> part.waitMillis() > 0)) {
+        if (table.primary() != null
+                && !request.inOrder()
+                && open.stream().noneMatch(part -> part.waitMillis() > 0)) {
             List<Part> all = List.copyOf(open);
             open.clear();
             return all;

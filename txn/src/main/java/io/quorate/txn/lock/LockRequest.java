@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param waiter the transaction that deadlock detection sees waiting
 /// @param forUpdate the snapshot at which the statement saw the keys
 /// @param upgraded the weaker lock that the transaction has on every key; null where it has none
+/// @param inOrder whether a key is waited for with all earlier ones held, and no later one
 /// @param timeoutMillis for all waiting for others' locks together; 0 without end
 /// @param ageMillis how old the transaction is
 /// @param duplicate the error for a key that exists; null where keys may exist
@@ -26,6 +27,7 @@ public record LockRequest(
         @Nullable HeldLock upgraded,
         OnNewer onNewer,
         WaitPolicy waitPolicy,
+        boolean inOrder,
         long timeoutMillis,
         LongSupplier ageMillis,
         @Nullable Function<ByteSlice, QuorateException> duplicate) {

@@ -2,25 +2,44 @@ package io.quorate.sql.exec.dml;
 
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
+import io.quorate.common.env.Cancellation;
+import io.quorate.common.memory.StatementMemory;
 import io.quorate.region.api.RegionReply.KeyValue;
 import io.quorate.sql.algebra.Rel.LockTarget;
 import io.quorate.sql.exec.runtime.Frame;
 import io.quorate.sql.exec.runtime.Operator;
 import io.quorate.sql.plan.PlanNode;
+import io.quorate.sql.type.ValueSize;
 import io.quorate.txn.api.Transaction;
 import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.WaitPolicy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Locks the rows that pass, for FOR UPDATE and its weaker forms. After a row that is newer than the snapshot, the
 /// transaction has the statement run again. A cursor cannot do that, and rechecks the row instead.
+///
+/// Rows that are certain to be asked for are locked in batches. No other row is locked before it is asked for.
 public final class LockRowsOperator implements Operator {
+    /// A region refuses a whole request for each key that is skipped.
+    private static final int SKIPPING_BATCH_ROWS = 64;
+
     private final Operator input;
     private final PlanNode.LockRows node;
     private final Frame frame;
     private Transaction.@Nullable View view;
     private boolean isPlain;
+
+    /// How many more rows will be asked for, if the node [locks ahead][Batching#locksAhead].
+    private long wantedRows = Long.MAX_VALUE;
+
+    private int batchRowsMax = 1;
+    private final Deque<@Nullable Object[]> locked = new ArrayDeque<>(1);
+    private boolean isDrained;
 
     public LockRowsOperator(Operator input, PlanNode.LockRows node, Frame frame) {
         this.input = input;
@@ -30,6 +49,7 @@ public final class LockRowsOperator implements Operator {
 
     @Override
     public void expect(int rows) {
+        wantedRows = rows;
         input.expect(rows);
     }
 
@@ -39,21 +59,106 @@ public final class LockRowsOperator implements Operator {
             view = frame.run().view();
         }
         isPlain = PlainScans.returnsAllOf(frame.run().root(), node);
+        if (frame.run().view() == null && frame.run().batching().locksAhead(node)) {
+            batchRowsMax = batchRowsMax();
+        }
         input.open();
+    }
+
+    /// A batch locks table by table. That changes the order of locks in a join, which matters if one is waited for.
+    private int batchRowsMax() {
+        int rows = ChangeOperator.LOCK_BATCH_KEYS;
+        for (LockTarget target : node.targets()) {
+            if (target.waitPolicy() == WaitPolicy.WAIT && node.targets().size() > 1) {
+                return 1;
+            }
+            rows = target.waitPolicy() == WaitPolicy.SKIP_LOCKED ? SKIPPING_BATCH_ROWS : rows;
+        }
+        return rows;
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        while (true) {
-            @Nullable Object[] row = input.next();
-            if (row == null || (view == null && lock(row))) {
-                return row;
+        if (view != null) {
+            return nextOfCursor(view);
+        }
+        while (locked.isEmpty() && !isDrained) {
+            Cancellation.step();
+            List<@Nullable Object[]> batch = readBatch();
+            for (LockTarget target : node.targets()) {
+                batch = lock(batch, target);
             }
-            @Nullable Object[] latest = view == null ? null : lockLatest(view, row);
+            locked.addAll(batch);
+            wantedRows -= batch.size();
+        }
+        return locked.poll();
+    }
+
+    private List<@Nullable Object[]> readBatch() {
+        List<@Nullable Object[]> batch = new ArrayList<>();
+        int rowsMax = Math.clamp(wantedRows, 1, batchRowsMax);
+        for (long bytes = 0; batch.size() < rowsMax && bytes < ChangeOperator.LOCK_BATCH_BYTES; ) {
+            @Nullable Object[] row = input.next();
+            if (row == null) {
+                isDrained = true;
+                break;
+            }
+            batch.add(row);
+            bytes += ValueSize.ofRow(row);
+            StatementMemory.need(bytes);
+        }
+        return batch;
+    }
+
+    /// Returns the rows that are not to be left out.
+    private List<@Nullable Object[]> lock(List<@Nullable Object[]> batch, LockTarget target) {
+        Transaction transaction = frame.context().transaction();
+        List<@Nullable Object[]> candidates = new ArrayList<>(batch.size());
+        List<ByteSlice> keys = new ArrayList<>(batch.size());
+        for (@Nullable Object[] row : batch) {
+            if (!(row[target.keySlot()] instanceof ByteSlice key)) {
+                candidates.add(row);
+            } else if (!isPlain || !transaction.mayLeaveOut(key, target.mode())) {
+                candidates.add(row);
+                keys.add(key);
+            }
+        }
+        if (keys.isEmpty()) {
+            return candidates;
+        }
+        BitSet granted = lockKeys(keys, target);
+        List<@Nullable Object[]> kept = new ArrayList<>(candidates.size());
+        int position = 0;
+        for (@Nullable Object[] row : candidates) {
+            if (row[target.keySlot()] == null || granted.get(position++)) {
+                kept.add(row);
+            }
+        }
+        return kept;
+    }
+
+    /// The positions of the keys that are locked and have a row.
+    private BitSet lockKeys(List<ByteSlice> keys, LockTarget target) {
+        Transaction transaction = frame.context().transaction();
+        if (target.waitPolicy() == WaitPolicy.WAIT) {
+            return transaction.lockInOrder(keys, target.mode());
+        }
+        BitSet granted = new BitSet();
+        int position = 0;
+        for (LockedRow row : transaction.lock(keys, target.mode(), target.waitPolicy())) {
+            granted.set(position++, !row.skipped() && row.value() != null);
+        }
+        return granted;
+    }
+
+    private @Nullable Object @Nullable [] nextOfCursor(Transaction.View cursor) {
+        for (@Nullable Object[] row = input.next(); row != null; row = input.next()) {
+            @Nullable Object[] latest = lockLatest(cursor, row);
             if (latest != null) {
                 return latest;
             }
         }
+        return null;
     }
 
     private @Nullable Object @Nullable [] lockLatest(
@@ -63,35 +168,14 @@ public final class LockRowsOperator implements Operator {
         for (LockTarget target : node.targets()) {
             ByteSlice key =
                     (ByteSlice) Check.present(row[target.keySlot()], "inner joins keep all keys");
-            Transaction.LatestRow locked = cursor.lock(key, target.mode(), target.waitPolicy());
-            if (locked == null) {
+            Transaction.LatestRow found = cursor.lock(key, target.mode(), target.waitPolicy());
+            if (found == null) {
                 return null;
             }
-            latest.add(new KeyValue(key, locked.value()));
-            changed |= locked.changed();
+            latest.add(new KeyValue(key, found.value()));
+            changed |= found.changed();
         }
         return changed ? RowRecheck.of(node, row, latest, frame) : row;
-    }
-
-    /// False where a row is to be left out.
-    private boolean lock(@Nullable Object[] row) {
-        Transaction transaction = frame.context().transaction();
-        for (LockTarget target : node.targets()) {
-            ByteSlice key = (ByteSlice) row[target.keySlot()];
-            if (key != null) {
-                if (isPlain && transaction.mayLeaveOut(key, target.mode())) {
-                    return false;
-                }
-                LockedRow locked =
-                        transaction
-                                .lock(List.of(key), target.mode(), target.waitPolicy())
-                                .getFirst();
-                if (locked.skipped() || locked.value() == null) {
-                    return false;
-                }
-            }
-        }
-        return true;
     }
 
     @Override

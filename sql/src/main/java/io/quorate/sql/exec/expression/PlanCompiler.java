@@ -8,7 +8,6 @@ import io.quorate.sql.exec.runtime.Evaluators;
 import io.quorate.sql.plan.ConversionPlan;
 import io.quorate.sql.plan.GroupedPlan;
 import io.quorate.sql.plan.IndexAccess;
-import io.quorate.sql.plan.PhysicalPlan;
 import io.quorate.sql.plan.PlanNode;
 import io.quorate.sql.plan.Scalar;
 import io.quorate.sql.plan.Subplan;
@@ -28,6 +27,7 @@ public final class PlanCompiler {
     private final Set<TableKeys> visited = new HashSet<>();
 
     private final Batching batching = new Batching();
+    private final Demands demands = new Demands();
 
     /// The nodes that have exactly one source of side effects in or below them.
     private final Set<PlanNode> withOneEffect = Collections.newSetFromMap(new IdentityHashMap<>(8));
@@ -41,7 +41,7 @@ public final class PlanCompiler {
 
     public static Evaluators compile(List<PlanNode> roots) {
         PlanCompiler compiler = new PlanCompiler();
-        roots.forEach(compiler::node);
+        roots.forEach(root -> compiler.node(root, Demands.Demand.ALL));
         return new Evaluators(
                 compiler.compiled, compiler.changesSettings ? new Batching() : compiler.batching);
     }
@@ -61,9 +61,16 @@ public final class PlanCompiler {
     }
 
     private void node(PlanNode node) {
+        node(node, Demands.Demand.UNKNOWN);
+    }
+
+    private void node(PlanNode node, Demands.Demand demand) {
         int effectsBefore = effects;
-        for (PlanNode part : PhysicalPlan.partsOf(node)) {
-            node(part);
+        demands.forEachPart(node, demand, this::node);
+        if (node instanceof PlanNode.LockRows lock
+                && demand != Demands.Demand.UNKNOWN
+                && effects == effectsBefore) {
+            batching.addLocksAhead(lock);
         }
 
         if (BatchingRules.looksAhead(node, effects == effectsBefore)) {
@@ -225,7 +232,7 @@ public final class PlanCompiler {
         changesSettings |= BatchingRules.changesSettings(scalar.expr());
         compiled.put(scalar, ExpressionCompiler.evaluatorOf(scalar));
         for (Subplan subplan : scalar.subplans()) {
-            node(subplan.plan());
+            node(subplan.plan(), Demands.of(subplan.subquery()));
             GroupedPlan grouped = subplan.grouped();
             if (grouped != null) {
                 node(grouped.plan());

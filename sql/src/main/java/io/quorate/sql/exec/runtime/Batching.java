@@ -1,12 +1,15 @@
 package io.quorate.sql.exec.runtime;
 
 import io.quorate.sql.plan.PlanNode;
+import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Which nodes of a plan may work ahead of their row, to wait for other nodes once for many rows. Filled in when the plan is
 /// compiled, and shared by all its runs.
 public final class Batching {
+    private final Set<PlanNode> locksAhead = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final IdentityHashMap<PlanNode, Boolean> lookingAhead = new IdentityHashMap<>(0);
     private final IdentityHashMap<PlanNode, PlanNode.Filter> splitScans = new IdentityHashMap<>(0);
     private final IdentityHashMap<PlanNode.Insert, Integer> sequenceColumns =
@@ -39,5 +42,14 @@ public final class Batching {
     /// The position of the `nextval` in the projection that feeds an INSERT, if nothing else there has side effects.
     public @Nullable Integer sequenceColumn(PlanNode.Insert node) {
         return sequenceColumns.get(node);
+    }
+
+    public void addLocksAhead(PlanNode.LockRows node) {
+        locksAhead.add(node);
+    }
+
+    /// Whether all rows of the node will be read, or all that a LIMIT expects, and its input has no side effects.
+    public boolean locksAhead(PlanNode.LockRows node) {
+        return locksAhead.contains(node);
     }
 }

@@ -8,10 +8,15 @@ import io.quorate.region.api.RowLock;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.Transaction;
+import io.quorate.txn.api.Transaction.LockedRow;
+import io.quorate.txn.api.Transaction.Program;
+import io.quorate.txn.api.Transaction.ProgramCursor;
+import io.quorate.txn.api.Transaction.RowCursor;
 import io.quorate.txn.api.WaitPolicy;
 import io.quorate.txn.internal.InternalTransaction;
 import io.quorate.txn.internal.NestingTransaction;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -253,6 +258,11 @@ final class PendingWrites implements InternalTransaction {
     @Override
     public List<LockedRow> lock(List<ByteSlice> wanted, RowLock mode, WaitPolicy wait) {
         return transaction.lock(wanted, mode, wait);
+    }
+
+    @Override
+    public BitSet lockInOrder(List<ByteSlice> wanted, RowLock mode) {
+        return transaction.lockInOrder(wanted, mode);
     }
 
     @Override

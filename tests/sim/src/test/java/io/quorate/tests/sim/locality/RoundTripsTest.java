@@ -95,6 +95,26 @@ class RoundTripsTest {
         }
     }
 
+    /// Fewer than ten round trips, where a request for each row would take 60 or 300.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT id FROM customers WHERE id <= 300 FOR UPDATE",
+                "SELECT id FROM customers ORDER BY id DESC LIMIT 60 FOR UPDATE SKIP LOCKED",
+                "WITH c AS (SELECT id FROM customers WHERE id <= 300 FOR SHARE NOWAIT) SELECT count(*) FROM c"
+            })
+    @Order(2)
+    void rowsAreLockedInBatches(String query) {
+        far.ask("BEGIN");
+        far.ask("SET LOCAL statement_forwarding = off");
+        try {
+            assertThat(far.ask("EXPLAIN ANALYZE " + query))
+                    .anyMatch(line -> line.matches("Round Trips: \\d"));
+        } finally {
+            far.ask("ROLLBACK");
+        }
+    }
+
     private void requireBudgets(Shop shop, ToLongFunction<Limits> budget, int firstRun) {
         SoftAssertions.assertSoftly(softly ->
                 limits.forEach((operation, row) ->
