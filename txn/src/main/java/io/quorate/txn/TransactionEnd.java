@@ -11,6 +11,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.internal.OracleContact;
 import io.quorate.txn.api.TransactionOptions;
 import io.quorate.txn.buffer.MutationBuffer;
+import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.commit.AbortReason;
 import io.quorate.txn.commit.CommitLimit;
 import io.quorate.txn.commit.CommitOutcome;
@@ -134,9 +135,21 @@ final class TransactionEnd {
                 needsFresh && !regionDraws ? services.oracle().next() : latestForUpdate(),
                 regionDraws,
                 held != null,
+                batchLimit(written),
                 limit,
                 locks.timeoutMillis(),
                 running::millis);
+    }
+
+    /// A transaction that changes existing rows holds or notes locks on them. Long rows would not fill a batch's keys.
+    private BatchLimit batchLimit(WriteSet written) {
+        BatchLimit bulk = BatchLimit.BULK;
+        int keys = written.keys().size();
+        return keys >= 2 * bulk.keys()
+                        && buffer.requestBytes() / keys <= 2 * bulk.bytes() / bulk.keys()
+                        && !locks.mayHaveIn(KeyRange.ALL)
+                ? bulk
+                : BatchLimit.USUAL;
     }
 
     /// A region that computes a commit timestamp goes just past what it is told. That needs a fresh timestamp if the

@@ -9,6 +9,12 @@ public interface SstFormat {
     /// Fewer bytes of keys and values are better written as a batch.
     long bytesMin();
 
+    /// Of a transaction's prewrite or commit, fewer keys are better written as a batch. By default there are never enough: the
+    /// files of such requests need [Writer#delete].
+    default int transactionKeysMin() {
+        return Integer.MAX_VALUE;
+    }
+
     /// Close it.
     Writer newWriter(Family family);
 
@@ -20,6 +26,11 @@ public interface SstFormat {
     interface Writer extends AutoCloseable {
         /// Keys ascend strictly.
         void put(ByteSlice key, ByteSlice value);
+
+        /// As [#put], for a key that the file removes.
+        default void delete(ByteSlice key) {
+            throw new UnsupportedOperationException("these files remove no keys");
+        }
 
         /// The file, after one key at least.
         ByteSlice finish();

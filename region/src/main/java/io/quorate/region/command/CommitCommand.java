@@ -53,6 +53,11 @@ public final class CommitCommand implements WriteCommand {
         return isAsync;
     }
 
+    @Override
+    public boolean mayUseFiles() {
+        return !isAsync;
+    }
+
     /// Nothing is wrong if the commit was done before.
     private @Nullable KeyError withoutLock(ByteSlice key, @Nullable Version record) {
         if (record == null || record.isRollback()) {

@@ -155,7 +155,8 @@ public final class LoadCommand implements WriteCommand {
                                     commit,
                                     bytes,
                                     values == null ? ByteSlice.EMPTY : values.finish(),
-                                    records.finish());
+                                    records.finish(),
+                                    ByteSlice.EMPTY);
             return new Outcome(batch, files, List.of(), List.of(), Timestamp.ZERO, reply);
         }
 

@@ -56,6 +56,11 @@ public final class PrewriteCommand implements WriteCommand {
         return new Prewritten(error, Timestamp.ZERO, null);
     }
 
+    @Override
+    public boolean mayUseFiles() {
+        return !request.onePhase() && request.protocol() != CommitProtocol.ASYNC;
+    }
+
     /// A mutation with the locks that its key has, of which `own` is the transaction's.
     private record Target(Mutation mutation, KeyLocks locks, @Nullable LockRecord own) {
         boolean isPrewritten() {

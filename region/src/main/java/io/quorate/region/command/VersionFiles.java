@@ -5,17 +5,33 @@ import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
 import io.quorate.tso.api.Timestamp;
 
-/// The first versions of new keys, as files of the engine's [SstFormat].
+/// The first versions of new keys, or their locks, as files of the engine's [SstFormat]. A family without keys has an empty
+/// one.
 ///
+/// @param commit of the versions; zero if there are none
 /// @param bytes of their keys and values before compression
-/// @param values for DEFAULT; empty if all values are short
+/// @param values for DEFAULT
 /// @param records for WRITE
-public record VersionFiles(Timestamp commit, long bytes, ByteSlice values, ByteSlice records) {
-    /// Values go first, so that no record is ever without its value. Doing it again changes nothing.
-    public void ingestInto(SstFormat engine) {
-        if (!values.isEmpty()) {
-            engine.ingest(Family.DEFAULT, values);
+/// @param locks for LOCK: those that are set or removed
+public record VersionFiles(
+        Timestamp commit, long bytes, ByteSlice values, ByteSlice records, ByteSlice locks) {
+    /// The first cluster version whose replicas read entries with a file of locks.
+    public static final int LOCKS_CLUSTER_VERSION = 3;
+
+    /// Readers and crashes see the files one by one. In this order no lock or record is ever without its value, and no lock
+    /// is gone before its version is there. Doing it again changes nothing.
+    ///
+    /// @param afterEach drops what is cached of the state before a file
+    public void ingestInto(SstFormat engine, Runnable afterEach) {
+        ingest(engine, Family.DEFAULT, values, afterEach);
+        ingest(engine, Family.WRITE, records, afterEach);
+        ingest(engine, Family.LOCK, locks, afterEach);
+    }
+
+    private static void ingest(SstFormat engine, Family family, ByteSlice file, Runnable after) {
+        if (!file.isEmpty()) {
+            engine.ingest(family, file);
+            after.run();
         }
-        engine.ingest(Family.WRITE, records);
     }
 }

@@ -50,6 +50,11 @@ public interface WriteCommand {
         return false;
     }
 
+    /// After [#evaluate]: whether it is a phase of a two-phase commit, whose writes may travel as [TransactionFiles].
+    default boolean mayUseFiles() {
+        return false;
+    }
+
     /// What is to be written, in one step, and what is answered once it is.
     ///
     /// @param files to be ingested instead of `writes`, which is empty then

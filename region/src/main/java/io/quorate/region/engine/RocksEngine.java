@@ -67,6 +67,9 @@ public final class RocksEngine implements StorageEngine {
     /// long the load is over, and garbage collection has removed what a table rewrite replaced.
     private static final int REWRITE_DELAY_SECONDS = 3_600;
 
+    /// The same for locks, which their commit is about to remove.
+    private static final int LOCK_REWRITE_DELAY_SECONDS = 60;
+
     /// RocksDB estimates by blocks; smaller ranges are counted.
     private static final long COUNTED_BYTES_MAX = 256 << 10;
 
@@ -80,6 +83,7 @@ public final class RocksEngine implements StorageEngine {
     private final Options forUnfilteredFiles;
     private final AtomicLong ingestFiles = new AtomicLong();
     private final AtomicLong ingestFilesAtLastMerge = new AtomicLong();
+    private final AtomicLong ingestions = new AtomicLong();
     private final DiskFullWait diskFull = new DiskFullWait();
     private final SpaceReclaimer reclaimer;
     private final SmallFileMerger merger;
@@ -91,7 +95,7 @@ public final class RocksEngine implements StorageEngine {
     private final ReadOptions newest;
     private final ReadOptions persistedOnly;
 
-    /// How many were flushed since the last [#tidy()].
+    /// How many were flushed since the last [#tidy()]. An ingested file of locks counts as many.
     private final AtomicLong removedLocks = new AtomicLong();
 
     /// Snapshots that are closed and as good as new ones.
@@ -549,7 +553,16 @@ public final class RocksEngine implements StorageEngine {
                 new IngestExternalFileOptions().setMoveFiles(true)) {
             add(() -> db.ingestExternalFile(handle(family), files, options));
         }
+        ingestions.incrementAndGet();
+        if (family == Family.LOCK) {
+            removedLocks.addAndGet(REMOVED_LOCKS_MAX);
+        }
         freeIdle();
+    }
+
+    /// Files that overlap nothing may be ingested without a new sequence number.
+    long ingestions() {
+        return ingestions.get();
     }
 
     @Override
@@ -614,10 +627,13 @@ public final class RocksEngine implements StorageEngine {
                         .setFilterPolicy(bloom)
                         .setBlockSize(BLOCK_BYTES);
         Properties withoutSetter = new Properties();
-        boolean isIngested = family == Family.WRITE || family == Family.DEFAULT;
-        withoutSetter.setProperty(
-                "bottommost_file_compaction_delay",
-                String.valueOf(isIngested ? REWRITE_DELAY_SECONDS : 0));
+        int rewriteDelay =
+                switch (family) {
+                    case WRITE, DEFAULT -> REWRITE_DELAY_SECONDS;
+                    case LOCK -> LOCK_REWRITE_DELAY_SECONDS;
+                    case STATE -> 0;
+                };
+        withoutSetter.setProperty("bottommost_file_compaction_delay", String.valueOf(rewriteDelay));
         return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter)
                 .setMemtableWholeKeyFiltering(family == Family.LOCK)
                 .setMemtablePrefixBloomSizeRatio(family == Family.LOCK ? MEMTABLE_BLOOM_RATIO : 0)

@@ -28,6 +28,7 @@ final class RocksSnapshot implements EngineSnapshot {
 
     private final RocksEngine engine;
     private final RocksDB db;
+    private final long ingestions;
     private final Snapshot snapshot;
     private final ReadOptions options;
     private final AtomicReference<@Nullable RocksCursor> spare = new AtomicReference<>();
@@ -39,13 +40,15 @@ final class RocksSnapshot implements EngineSnapshot {
     RocksSnapshot(RocksEngine engine, RocksDB db) {
         this.engine = engine;
         this.db = db;
+        ingestions = engine.ingestions();
         snapshot = db.getSnapshot();
         options = new ReadOptions().setSnapshot(snapshot);
     }
 
     /// Whether nothing was written since.
     boolean isNewest() {
-        return snapshot.getSequenceNumber() == db.getLatestSequenceNumber();
+        return snapshot.getSequenceNumber() == db.getLatestSequenceNumber()
+                && ingestions == engine.ingestions();
     }
 
     @Override

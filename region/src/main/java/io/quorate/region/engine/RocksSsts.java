@@ -21,13 +21,18 @@ import org.slf4j.LoggerFactory;
 
 /// RocksDB's SST files. It reads and writes only real files, so the bytes pass through the `ingest` directory.
 ///
-/// @param unfiltered for WRITE, which readers seek in: a Bloom filter of exact versions does not pay for building it
+/// @param unfiltered for WRITE, which readers seek in, and for LOCK, whose files are short-lived: there a Bloom filter does not
+///     pay for building it
 record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Supplier<Path> newFile)
         implements SstFormat {
     private static final Logger log = LoggerFactory.getLogger(RocksSsts.class);
 
     /// Ingesting costs three syncs, about as much as writing this to a memtable.
     private static final long BYTES_MIN = 512 << 10;
+
+    /// Only the batches of a transaction that inserts many rows are this long. Its locks never enter a memtable, which the
+    /// file that removes them would have to flush.
+    private static final int TRANSACTION_KEYS_MIN = 6_144;
 
     private static final int BUFFER_BYTES = 512;
 
@@ -37,8 +42,13 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
     }
 
     @Override
+    public int transactionKeysMin() {
+        return TRANSACTION_KEYS_MIN;
+    }
+
+    @Override
     public Writer newWriter(Family family) {
-        return new FileWriter(family == Family.WRITE ? unfiltered : options);
+        return new FileWriter(family == Family.DEFAULT ? options : unfiltered);
     }
 
     @Override
@@ -103,6 +113,15 @@ record RocksSsts(RocksEngine engine, Options options, Options unfiltered, Suppli
                             keyBuffer.clear().put(key.asReadOnlyArray()).flip(),
                             valueBuffer.clear().put(value.asReadOnlyArray()).flip());
                 }
+            } catch (RocksDBException e) {
+                throw engine.failed("load", e);
+            }
+        }
+
+        @Override
+        public void delete(ByteSlice key) {
+            try {
+                file.delete(key.asReadOnlyArray());
             } catch (RocksDBException e) {
                 throw engine.failed("load", e);
             }

@@ -133,6 +133,11 @@ public record WriteRecord(
         return out.intoSlice();
     }
 
+    /// Whether an encoded record is a PUT.
+    public static boolean isPut(ByteSlice bytes) {
+        return bytes.get(1) == PUT;
+    }
+
     /// Whether an encoded record is a DELETE.
     static boolean isDeletion(ByteSlice bytes) {
         return bytes.get(1) == DELETE;

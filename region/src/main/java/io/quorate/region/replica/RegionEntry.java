@@ -29,6 +29,7 @@ sealed interface RegionEntry {
     int AUTOMATIC_SPLIT = 6;
     int MERGE = 7;
     int INGEST = 8;
+    int INGEST_WITH_LOCKS = 9;
 
     /// Room for the version, type, epoch and timestamps.
     int HEADER_BYTES = 48;
@@ -43,10 +44,10 @@ sealed interface RegionEntry {
     record Write(RegionEpoch epoch, @Nullable Timestamp opensFor, EngineBatch writes)
             implements RegionEntry {}
 
-    /// Adds the files of a bulk load.
+    /// Adds the files of a bulk load, or of a phase of a large commit.
     ///
     /// @param opensFor as of [Write]
-    record Ingest(RegionEpoch epoch, Timestamp opensFor, VersionFiles files)
+    record Ingest(RegionEpoch epoch, @Nullable Timestamp opensFor, VersionFiles files)
             implements RegionEntry {}
 
     /// Cuts the region at keys in ascending order; the parts after the first get new ids.
@@ -78,13 +79,17 @@ sealed interface RegionEntry {
                 putWrites(out, write.writes);
             }
             case Ingest ingest -> {
-                out.putByte(INGEST);
+                boolean hasLocks = !ingest.files.locks().isEmpty();
+                out.putByte(hasLocks ? INGEST_WITH_LOCKS : INGEST);
                 putEpoch(out, ingest.epoch);
-                out.putLong(ingest.opensFor.value());
+                out.putLong(ingest.opensFor == null ? 0 : ingest.opensFor.value());
                 out.putLong(ingest.files.commit().value());
                 out.putVarLong(ingest.files.bytes());
                 out.putBytes(ingest.files.values());
                 out.putBytes(ingest.files.records());
+                if (hasLocks) {
+                    out.putBytes(ingest.files.locks());
+                }
             }
             case Split split -> {
                 out.putByte(split.isManual ? SPLIT : AUTOMATIC_SPLIT);
@@ -129,7 +134,8 @@ sealed interface RegionEntry {
         } else if (this instanceof Ingest ingest) {
             bytes =
                     (long) ByteWriter.sizeOf(ingest.files.values())
-                            + ByteWriter.sizeOf(ingest.files.records());
+                            + ByteWriter.sizeOf(ingest.files.records())
+                            + ByteWriter.sizeOf(ingest.files.locks());
         }
         return Math.toIntExact(bytes);
     }
@@ -153,7 +159,8 @@ sealed interface RegionEntry {
                     case WRITE -> new Write(epoch, null, getWrites(in));
                     case OPENING_WRITE ->
                             new Write(epoch, new Timestamp(in.getLong()), getWrites(in));
-                    case INGEST -> new Ingest(epoch, new Timestamp(in.getLong()), getFiles(in));
+                    case INGEST, INGEST_WITH_LOCKS ->
+                            getIngest(epoch, type == INGEST_WITH_LOCKS, in);
                     case SPLIT, AUTOMATIC_SPLIT -> getSplit(epoch, type == SPLIT, in);
                     case MERGE -> new Merge(epoch, MergeStep.read(in));
                     case COLLECT ->
@@ -198,9 +205,17 @@ sealed interface RegionEntry {
         return batch;
     }
 
-    private static VersionFiles getFiles(ByteReader in) {
-        return new VersionFiles(
-                new Timestamp(in.getLong()), in.getVarLong(), in.getBytes(), in.getBytes());
+    private static Ingest getIngest(RegionEpoch epoch, boolean hasLocks, ByteReader in) {
+        long start = in.getLong();
+        return new Ingest(
+                epoch,
+                hasLocks && start == 0 ? null : new Timestamp(start),
+                new VersionFiles(
+                        new Timestamp(in.getLong()),
+                        in.getVarLong(),
+                        in.getBytes(),
+                        in.getBytes(),
+                        hasLocks ? in.getBytes() : ByteSlice.EMPTY));
     }
 
     private static Split getSplit(RegionEpoch epoch, boolean isManual, ByteReader in) {

@@ -430,6 +430,14 @@ final class RegionMachine implements StateMachine {
             Batch batch = new Batch();
             List<Object> results = new ArrayList<>(entries.size());
             for (int i = 0; i < entries.size(); i++) {
+                // Files do not wait for the batch, and must not overtake the locks that they
+                // replace.
+                if (decoded.get(i) instanceof RegionEntry.Ingest
+                        && !batch.writes.isEmpty()
+                        && !batch.isLost) {
+                    write(batch);
+                    batch = new Batch();
+                }
                 results.add(
                         batch.isLost
                                 ? new ApplyResult.StaleEpoch()
@@ -452,7 +460,7 @@ final class RegionMachine implements StateMachine {
         engine.write(batch.writes);
         cache.dead().endWrite();
         cache.endWrite(() -> HeadUpdates.of(batch.writes));
-        if (batch.movesRows || batch.hasIngested) {
+        if (batch.movesRows) {
             cache.invalidateAll();
         }
         if (!batch.mergedRegions.isEmpty()) {
@@ -532,8 +540,6 @@ final class RegionMachine implements StateMachine {
 
         /// Whether rows went otherwise than by `writes`.
         private boolean movesRows;
-
-        private boolean hasIngested;
 
         /// @param content null for an entry without data
         ApplyResult add(CommittedEntry entry, @Nullable RegionEntry content) {
@@ -673,12 +679,15 @@ final class RegionMachine implements StateMachine {
             if (isStale(ingest)) {
                 return new ApplyResult.StaleEpoch();
             }
-            if (ingest.opensFor().isBefore(retention.safePoint())) {
+            Timestamp opensFor = ingest.opensFor();
+            if (opensFor != null && opensFor.isBefore(retention.safePoint())) {
                 return new ApplyResult.TooOld(retention.safePoint());
             }
             VersionFiles files = ingest.files();
-            files.ingestInto(Check.present(engine.sstFormat(), "all engines ingest, or none"));
-            hasIngested = true;
+            files.ingestInto(
+                    Check.present(engine.sstFormat(), "all engines ingest, or none"),
+                    cache::invalidateAll);
+
             versionBytes += files.bytes();
             applied =
                     applied.withWritten(

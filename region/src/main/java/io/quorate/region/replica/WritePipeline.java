@@ -26,6 +26,7 @@ import io.quorate.region.api.SstFormat;
 import io.quorate.region.cache.CachedRows;
 import io.quorate.region.command.LoadCommand;
 import io.quorate.region.command.StoreLocksCommand;
+import io.quorate.region.command.TransactionFiles;
 import io.quorate.region.command.VersionFiles;
 import io.quorate.region.command.WriteCommand;
 import io.quorate.region.mvcc.HeldLocks;
@@ -352,8 +353,17 @@ final class WritePipeline {
                     }
                 }
 
-                return new Judged(ready, outcome);
+                return new Judged(
+                        ready, ready.mayUseFiles() ? withFiles(outcome, reader) : outcome);
             }
+        }
+
+        private WriteCommand.Outcome withFiles(WriteCommand.Outcome outcome, MvccReader reader) {
+            SstFormat format = context.engine().sstFormat();
+            return format == null
+                            || context.env().clusterVersion() < VersionFiles.LOCKS_CLUSTER_VERSION
+                    ? outcome
+                    : TransactionFiles.offer(outcome, keys, reader, format);
         }
 
         private void change(HeldLocks held, Judged judged) {
@@ -374,10 +384,7 @@ final class WritePipeline {
                     files == null
                             ? new RegionEntry.Write(
                                     header.epoch(), opensFor, judged.outcome().writes())
-                            : new RegionEntry.Ingest(
-                                    header.epoch(),
-                                    Check.present(opensFor, "a load has a start"),
-                                    files);
+                            : new RegionEntry.Ingest(header.epoch(), opensFor, files);
             ByteSlice bytes = entry.encode();
             if (bytes.length() > ENTRY_BYTES_MAX) {
                 throw new QuorateException(ErrorCode.PROGRAM_LIMIT_EXCEEDED, Network.OVERSIZED)

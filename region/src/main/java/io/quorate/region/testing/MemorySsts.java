@@ -9,12 +9,19 @@ import io.quorate.region.api.SstFormat;
 import io.quorate.region.api.StorageEngine.Family;
 import java.util.function.Consumer;
 
-/// The sorted files of a [MemoryEngine]: each key and value after its length.
+/// The sorted files of a [MemoryEngine]: each key, and its value unless it is removed.
 ///
 /// @param durableWrite applies a batch so that it survives a crash, whatever else does not
 record MemorySsts(Consumer<EngineBatch> durableWrite) implements SstFormat {
     /// So small that simulated loads of a few rows ingest files, and those of one or two do not.
     private static final long BYTES_MIN = 128;
+
+    private static final int TRANSACTION_KEYS_MIN = 64;
+
+    @Override
+    public int transactionKeysMin() {
+        return TRANSACTION_KEYS_MIN;
+    }
 
     @Override
     public long bytesMin() {
@@ -29,10 +36,20 @@ record MemorySsts(Consumer<EngineBatch> durableWrite) implements SstFormat {
 
             @Override
             public void put(ByteSlice key, ByteSlice value) {
+                begin(key, true);
+                out.putBytes(value);
+            }
+
+            @Override
+            public void delete(ByteSlice key) {
+                begin(key, false);
+            }
+
+            private void begin(ByteSlice key, boolean hasValue) {
                 Check.that(key.compareTo(last) > 0, "the keys of a file ascend");
                 last = key;
                 out.putBytes(key);
-                out.putBytes(value);
+                out.putBoolean(hasValue);
             }
 
             @Override
@@ -51,7 +68,9 @@ record MemorySsts(Consumer<EngineBatch> durableWrite) implements SstFormat {
         EngineBatch batch = new EngineBatch();
         ByteReader in = new ByteReader(file);
         while (in.remaining() > 0) {
-            batch.put(family, in.getBytes(), in.getBytes());
+            batch.add(
+                    new EngineBatch.Write(
+                            family, in.getBytes(), in.getBoolean() ? in.getBytes() : null));
         }
         durableWrite.accept(batch);
     }

@@ -61,9 +61,14 @@ public final class MemoryStorage {
         lock.lock();
         try {
             if (byIncarnation == incarnation) {
-                for (EngineBatch.Write put : batch.writes()) {
-                    ByteSlice value = Objects.requireNonNull(put.value());
-                    durable.put(put.family(), durable(put.family()).with(put.key(), value));
+                for (EngineBatch.Write write : batch.writes()) {
+                    PersistentMap keys = durable(write.family());
+                    ByteSlice value = write.value();
+                    durable.put(
+                            write.family(),
+                            value == null
+                                    ? keys.without(write.key())
+                                    : keys.with(write.key(), value));
                 }
             }
         } finally {

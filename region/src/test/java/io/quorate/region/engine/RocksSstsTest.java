@@ -36,6 +36,27 @@ class RocksSstsTest {
         }
     }
 
+    @Test
+    void aFileRemovesTheLocksOfAnEarlierOneWithoutAMemtable() {
+        try (RocksEngine engine = open("store");
+                SstFormat.Writer removals = engine.sstFormat().newWriter(Family.LOCK)) {
+            long emptyBytes = engine.unflushedBytes();
+            engine.sstFormat().ingest(Family.LOCK, file(engine, 0, KEYS));
+            for (int i = 1; i < KEYS; i++) {
+                removals.delete(key(i));
+            }
+            try (EngineSnapshot before = engine.snapshot()) {
+                engine.sstFormat().ingest(Family.LOCK, removals.finish());
+                assertThat(before.get(Family.LOCK, key(1))).isEqualTo(value(1));
+            }
+            try (EngineSnapshot after = engine.snapshot()) {
+                assertThat(after.get(Family.LOCK, key(0))).isEqualTo(value(0));
+                assertThat(after.countBytes(Family.LOCK, key(1), null, 1)).isZero();
+            }
+            assertThat(engine.unflushedBytes()).isEqualTo(emptyBytes);
+        }
+    }
+
     private RocksEngine open(String name) {
         return RocksEngine.open(directory.resolve(name), 64 << 20);
     }

@@ -33,11 +33,6 @@ public final class RegionCalls {
     /// a second or two.
     public static final long TIMEOUT_NANOS = 10_000_000_000L;
 
-    /// How much one request carries at most: its Raft entry is written, sent and applied in one
-    /// piece, and everything behind it in the log waits for that.
-    private static final int BATCH_BYTES_MAX = 512 << 10;
-
-    private static final int BATCH_KEYS_MAX = 4_096;
     private static final long BACKOFF_FIRST_NANOS = 2_000_000;
     private static final long BACKOFF_MAX_NANOS = 200_000_000;
 
@@ -86,6 +81,11 @@ public final class RegionCalls {
     /// Items by the region of their keys, and cut into parts of bearable size: views of the list, which must
     /// not change any more. Items come in the order of their keys.
     public <T> List<List<T>> batches(List<T> items, Function<T, ByteSlice> key, Sizer<T> size) {
+        return batches(items, key, size, BatchLimit.USUAL);
+    }
+
+    public <T> List<List<T>> batches(
+            List<T> items, Function<T, ByteSlice> key, Sizer<T> size, BatchLimit limit) {
         List<List<T>> batches = new ArrayList<>();
         KeyRange region = null;
         ByteSlice last = ByteSlice.EMPTY;
@@ -97,7 +97,7 @@ public final class RegionCalls {
             Check.that(
                     at == 0 || next.compareTo(last) >= 0, "items come in the order of their keys");
             boolean isElsewhere = region == null || !region.contains(next);
-            if (isElsewhere || bytes > BATCH_BYTES_MAX || at - begin >= BATCH_KEYS_MAX) {
+            if (isElsewhere || bytes > limit.bytes() || at - begin >= limit.keys()) {
                 if (at > begin) {
                     batches.add(items.subList(begin, at));
                 }
@@ -147,9 +147,18 @@ public final class RegionCalls {
             List<ByteSlice> keys,
             long timeoutNanos,
             BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
+        return deliver(keys, BatchLimit.USUAL, timeoutNanos, request);
+    }
+
+    public Delivery deliver(
+            List<ByteSlice> keys,
+            BatchLimit limit,
+            long timeoutNanos,
+            BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
         long deadline = env.clock().nanos() + timeoutNanos;
         Backoff backoff = new Backoff(env, BACKOFF_FIRST_NANOS, BACKOFF_MAX_NANOS);
-        Deque<List<ByteSlice>> open = new ArrayDeque<>(batches(keys));
+        Deque<List<ByteSlice>> open =
+                new ArrayDeque<>(batches(keys, key -> key, ByteSlice::length, limit));
         Delivery first = new Delivery.Done();
         while (!open.isEmpty()) {
             List<ByteSlice> batch = open.removeFirst();
@@ -167,7 +176,9 @@ public final class RegionCalls {
                 }
                 case SendResult.Regroup() -> {
                     backoff.pause(left);
-                    batches(batch).reversed().forEach(open::addFirst);
+                    batches(batch, key -> key, ByteSlice::length, limit)
+                            .reversed()
+                            .forEach(open::addFirst);
                 }
                 case SendResult.Unavailable(_) -> {
                     backoff.pause(left);

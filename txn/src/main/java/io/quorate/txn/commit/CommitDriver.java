@@ -4,6 +4,7 @@ import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Env;
+import io.quorate.common.env.Parallel;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -17,7 +18,7 @@ import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
 import io.quorate.txn.call.Backoff;
-import io.quorate.txn.call.Fanout;
+import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.commit.CommitMachine.Step;
 import io.quorate.txn.lock.KeepAlive;
@@ -72,6 +73,9 @@ final class CommitDriver {
     private final CommitMachine machine;
     private final Backoff backoff;
 
+    /// As they were first cut.
+    private final List<List<Mutation>> firstBatches;
+
     /// Mutations without a prewrite lock as yet, as they are sent.
     private List<List<Mutation>> open;
 
@@ -108,7 +112,8 @@ final class CommitDriver {
         this.keepAlive = keepAlive;
         this.prewriter = prewriter;
         this.plan = plan;
-        this.open = batches(plan.mutations());
+        this.firstBatches = batches(plan.mutations());
+        this.open = firstBatches;
         this.machine =
                 new CommitMachine(
                         plan.start(),
@@ -126,6 +131,7 @@ final class CommitDriver {
             return true;
         }
         return open.size() <= ONE_PHASE_BATCHES_MAX
+                && plan.batchLimit().equals(BatchLimit.USUAL)
                 && calls.inOneRegion(plan.keys().getFirst(), plan.keys().getLast())
                 && plan.mutations().stream().mapToLong(this::bytesOf).sum() <= ONE_PHASE_BYTES_MAX;
     }
@@ -162,6 +168,17 @@ final class CommitDriver {
     /// After a commit: whether some keys may still have locks.
     boolean hasKeysToCommit() {
         return !isOnePhase && committed.size() < plan.mutations().size();
+    }
+
+    /// All keys, cut as for their first prewrites.
+    List<List<ByteSlice>> keysByBatch() {
+        List<List<ByteSlice>> keys = new ArrayList<>();
+        int from = 0;
+        for (List<Mutation> batch : firstBatches) {
+            keys.add(plan.keys().subList(from, from + batch.size()));
+            from += batch.size();
+        }
+        return keys;
     }
 
     /// The keys that were committed with the primary.
@@ -223,7 +240,7 @@ final class CommitDriver {
         rounds++;
         List<PrewriteResult> results;
         try {
-            results = Fanout.all(env, "prewrite", work);
+            results = Parallel.all(env, "prewrite", plan.batchLimit().parallel(), work);
         } finally {
             if (machine.protocol() == CommitProtocol.ASYNC) {
                 machine.mayBePrewritten(maybeLocked.size() == plan.keys().size());
@@ -408,7 +425,7 @@ final class CommitDriver {
     }
 
     private List<List<Mutation>> batches(List<Mutation> mutations) {
-        return calls.batches(mutations, Mutation::key, this::bytesOf);
+        return calls.batches(mutations, Mutation::key, this::bytesOf, plan.batchLimit());
     }
 
     /// Every lock stores the primary key, so that counts too.

@@ -7,6 +7,7 @@ import io.quorate.region.api.CommitProtocol;
 import io.quorate.region.api.KeyRange;
 import io.quorate.region.api.Mutation;
 import io.quorate.tso.api.Timestamp;
+import io.quorate.txn.call.BatchLimit;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -20,6 +21,7 @@ import java.util.function.LongSupplier;
 /// @param forUpdate the commit lies after this; not before the for-update timestamp of any lock
 /// @param regionDraws whether a computed commit must also lie after a timestamp that the primary's region draws
 /// @param locked whether it holds pessimistic locks
+/// @param batchLimit of its prewrites, and of the commits of its secondary keys
 /// @param limit the end of the schema lease
 /// @param lockTimeoutMillis how long to wait for others' locks; 0 without end
 /// @param ageMillis how old the transaction is
@@ -33,6 +35,7 @@ public record CommitPlan(
         Timestamp forUpdate,
         boolean regionDraws,
         boolean locked,
+        BatchLimit batchLimit,
         CommitLimit limit,
         long lockTimeoutMillis,
         LongSupplier ageMillis) {

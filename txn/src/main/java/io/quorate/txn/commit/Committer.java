@@ -13,6 +13,7 @@ import io.quorate.region.api.RegionHeader;
 import io.quorate.region.api.RegionRequest;
 import io.quorate.tso.api.Timestamp;
 import io.quorate.tso.api.TimestampOracle;
+import io.quorate.txn.call.BatchLimit;
 import io.quorate.txn.call.Fanout;
 import io.quorate.txn.call.RegionCalls;
 import io.quorate.txn.call.RegionCalls.Delivery;
@@ -156,8 +157,9 @@ public final class Committer {
                         "give-back-locks",
                         () ->
                                 deliver(
-                                        keys,
+                                        pagesOf(keys),
                                         Set.of(),
+                                        BatchLimit.USUAL,
                                         (header, batch) ->
                                                 new RegionRequest.PessimisticRollback(
                                                         header, batch, start, Timestamp.MAX)))
@@ -177,8 +179,9 @@ public final class Committer {
                                             new RegionRequest.Rollback(header, batch, start, true));
                     if (decided instanceof Delivery.Done) {
                         return deliver(
-                                keys,
+                                pagesOf(keys),
                                 Set.of(primary),
+                                BatchLimit.USUAL,
                                 (header, batch) ->
                                         new RegionRequest.Rollback(header, batch, start, false));
                     }
@@ -190,7 +193,15 @@ public final class Committer {
         BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request =
                 (header, batch) -> new RegionRequest.Commit(header, batch, plan.start(), commit);
         if (driver.protocol() != CommitProtocol.ASYNC) {
-            inBackground("commit-rest", () -> deliver(plan.keys(), driver.committed(), request));
+            // A file that removes locks would have to flush those that a shorter batch has put into
+            // a memtable.
+            List<List<ByteSlice>> pages =
+                    plan.batchLimit().equals(BatchLimit.BULK)
+                            ? driver.keysByBatch()
+                            : pagesOf(plan.keys());
+            inBackground(
+                    "commit-rest",
+                    () -> deliver(pages, driver.committed(), plan.batchLimit(), request));
             return;
         }
         // No key is committed yet, and others may be waiting at each: all regions at once.
@@ -209,22 +220,29 @@ public final class Committer {
                 });
     }
 
+    private static List<List<ByteSlice>> pagesOf(List<ByteSlice> keys) {
+        List<List<ByteSlice>> pages = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += CLEAN_UP_KEYS) {
+            pages.add(keys.subList(from, Math.min(keys.size(), from + CLEAN_UP_KEYS)));
+        }
+        return pages;
+    }
+
     /// Sends a request for all keys but those that are done; stops at the first failure.
     private Delivery deliver(
-            List<ByteSlice> keys,
+            List<List<ByteSlice>> pages,
             Set<ByteSlice> done,
+            BatchLimit limit,
             BiFunction<RegionHeader, List<ByteSlice>, RegionRequest> request) {
-        Delivery delivery = new Delivery.Done();
-        for (int from = 0;
-                from < keys.size() && delivery instanceof Delivery.Done;
-                from += CLEAN_UP_KEYS) {
-            List<ByteSlice> some =
-                    new ArrayList<>(
-                            keys.subList(from, Math.min(keys.size(), from + CLEAN_UP_KEYS)));
+        for (List<ByteSlice> page : pages) {
+            List<ByteSlice> some = new ArrayList<>(page);
             some.removeIf(done::contains);
-            delivery = calls.deliver(some, CLEAN_UP_NANOS, request);
+            Delivery delivery = calls.deliver(some, limit, CLEAN_UP_NANOS, request);
+            if (!(delivery instanceof Delivery.Done)) {
+                return delivery;
+            }
         }
-        return delivery;
+        return new Delivery.Done();
     }
 
     private interface CleanUp {
