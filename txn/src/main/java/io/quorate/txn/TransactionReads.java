@@ -16,8 +16,9 @@ import io.quorate.txn.read.PrefetchedRows;
 import io.quorate.txn.read.ProgramBatches;
 import io.quorate.txn.read.ReadSet;
 import io.quorate.txn.read.SnapshotCursor;
+import io.quorate.txn.read.SortedKeys;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,29 +61,37 @@ final class TransactionReads {
 
     Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
         lifetime.checkRunning();
-        List<ByteSlice> unwritten = new ArrayList<>(keys.size());
-        Map<ByteSlice, ByteSlice> ready = new HashMap<>();
-        for (ByteSlice key : keys) {
+        List<ByteSlice> missing = new ArrayList<>(keys.size());
+        BitSet isMissing = new BitSet(keys.size());
+        @Nullable ByteSlice[] ready = new ByteSlice[keys.size()];
+        for (int i = 0; i < ready.length; i++) {
+            ByteSlice key = keys.get(i);
             if (buffer.shows(key)) {
                 continue;
             }
             List<KeyValue> row = readPrefetched(key);
             if (row == null) {
-                unwritten.add(key);
+                missing.add(key);
+                isMissing.set(i);
             } else if (!row.isEmpty()) {
-                ready.put(key, row.getFirst().value());
+                ready[i] = row.getFirst().value();
             }
         }
-        Map<ByteSlice, ByteSlice> found =
-                unwritten.isEmpty()
-                        ? Map.of()
-                        : snapshots.reader().getAll(sortedDistinct(unwritten), budget);
+        SortedKeys sorted = new SortedKeys(missing);
+        List<@Nullable ByteSlice> found =
+                missing.isEmpty()
+                        ? List.of()
+                        : snapshots.reader().valuesOf(sorted.distinct(), budget);
         Map<ByteSlice, ByteSlice> values = LinkedHashMap.newLinkedHashMap(keys.size());
-        for (ByteSlice key : keys) {
-            Write own = buffer.get(key);
-            ByteSlice value = own != null ? budget.keep(own.value()) : found.get(key);
-            if (own == null && value == null) {
-                value = budget.keep(ready.get(key));
+        int nextMissing = 0;
+        for (int i = 0; i < ready.length; i++) {
+            ByteSlice key = keys.get(i);
+            ByteSlice value;
+            if (isMissing.get(i)) {
+                value = found.get(sorted.placeOf(nextMissing++));
+            } else {
+                Write own = buffer.get(key);
+                value = budget.keep(own != null ? own.value() : ready[i]);
             }
             if (budget.isStopped()) {
                 break;
@@ -92,18 +101,6 @@ final class TransactionReads {
             }
         }
         return values;
-    }
-
-    /// Reorders the list.
-    private static List<ByteSlice> sortedDistinct(List<ByteSlice> keys) {
-        keys.sort(null);
-        int count = 0;
-        for (int i = 0; i < keys.size(); i++) {
-            if (count == 0 || !keys.get(i).equals(keys.get(count - 1))) {
-                keys.set(count++, keys.get(i));
-            }
-        }
-        return keys.subList(0, count);
     }
 
     RowCursor scan(KeyRange range, boolean reverse, int expectedRows) {
@@ -127,15 +124,16 @@ final class TransactionReads {
 
     @Nullable List<KeyValue> prefetch(List<ByteSlice> keys) {
         lifetime.checkRunning();
-        List<ByteSlice> sorted = sortedDistinct(new ArrayList<>(keys));
+        List<ByteSlice> sorted = new SortedKeys(keys).distinct();
         ValueBudget budget = ValueBudget.stopping(PrefetchedRows.BYTES_MAX / 2);
-        Map<ByteSlice, ByteSlice> values = snapshots.unvalidatedReader().getAll(sorted, budget);
+        List<@Nullable ByteSlice> values = snapshots.unvalidatedReader().valuesOf(sorted, budget);
         if (budget.isStopped()) {
             return null;
         }
         List<KeyValue> found = new ArrayList<>(values.size());
-        for (ByteSlice key : sorted) {
-            ByteSlice value = values.get(key);
+        for (int i = 0; i < sorted.size(); i++) {
+            ByteSlice key = sorted.get(i);
+            ByteSlice value = values.get(i);
             List<KeyValue> row = value == null ? List.of() : List.of(new KeyValue(key, value));
             keepPrefetched(rangeOf(key), row);
             found.addAll(row);

@@ -36,6 +36,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
@@ -100,8 +101,8 @@ public final class SnapshotReader {
 
     public @Nullable ByteSlice get(ByteSlice key) {
         List<ByteSlice> alone = List.of(key);
-        Part part = getBatch(alone, null);
-        return part.values() == null ? getAll(alone).get(key) : part.values().getFirst();
+        List<@Nullable ByteSlice> values = getBatch(alone, null);
+        return (values == null ? valuesOf(alone, ValueBudget.unlimited()) : values).getFirst();
     }
 
     /// The newest committed value of a key, as a list of one; null if a lock is in the way or its region changed.
@@ -134,44 +135,64 @@ public final class SnapshotReader {
         };
     }
 
-    /// The keys that have a value, with it, in no order. Keys come in ascending order.
-    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys) {
-        return getAll(keys, ValueBudget.unlimited());
+    /// As [#valuesOf]: the keys that have a value, with it, in no order.
+    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
+        List<@Nullable ByteSlice> values = valuesOf(keys, budget);
+        Map<ByteSlice, ByteSlice> found = HashMap.newHashMap(keys.size());
+        for (int i = 0; i < keys.size(); i++) {
+            ByteSlice value = values.get(i);
+            if (value != null) {
+                found.put(keys.get(i), value);
+            }
+        }
+        return found;
     }
 
-    /// As [#getAll(List)], with values as the budget keeps them. Incomplete if it [stops][ValueBudget#isStopped].
-    public Map<ByteSlice, ByteSlice> getAll(List<ByteSlice> keys, ValueBudget budget) {
-        Map<ByteSlice, ByteSlice> found = HashMap.newHashMap(keys.size());
-        List<ByteSlice> open = keys;
+    /// The value of each key as the budget keeps it, or null. Incomplete if the budget [stops][ValueBudget#isStopped].
+    ///
+    /// @param keys in ascending order
+    public List<@Nullable ByteSlice> valuesOf(List<ByteSlice> keys, ValueBudget budget) {
+        List<@Nullable ByteSlice> found = new ArrayList<>(Collections.nCopies(keys.size(), null));
+        List<Part> open = List.of(new Part(0, keys));
         Waiting waiting = new Waiting();
         for (int tries = 0; !open.isEmpty() && !budget.isStopped(); tries++) {
             if (tries > 0) {
                 waiting.pause();
             }
-            List<Supplier<Part>> parts = new ArrayList<>();
-            for (List<ByteSlice> batch : calls.batches(open)) {
-                for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
-                    int to = Math.min(from + PART_KEYS_MAX, batch.size());
-                    List<ByteSlice> part = batch.subList(from, to);
-                    parts.add(() -> getBatch(part, budget));
-                }
-            }
-            List<ByteSlice> again = new ArrayList<>();
-            for (Part part : Fanout.all(calls.env(), "get", parts)) {
-                if (part.values() == null) {
-                    again.addAll(part.keys());
+            List<Part> parts = byRequest(open);
+            List<Supplier<Optional<List<@Nullable ByteSlice>>>> requests = new ArrayList<>();
+            parts.forEach(
+                    part -> requests.add(() -> Optional.ofNullable(getBatch(part.keys(), budget))));
+            List<Optional<List<@Nullable ByteSlice>>> answers =
+                    Fanout.all(calls.env(), "get", requests);
+            open = new ArrayList<>();
+            for (int i = 0; i < parts.size(); i++) {
+                List<@Nullable ByteSlice> values = answers.get(i).orElse(null);
+                if (values == null) {
+                    open.add(parts.get(i));
                 } else {
-                    for (int i = 0; i < part.keys().size(); i++) {
-                        ByteSlice value = part.values().get(i);
-                        if (value != null) {
-                            found.put(part.keys().get(i), value);
-                        }
+                    for (int at = 0; at < values.size(); at++) {
+                        found.set(parts.get(i).first() + at, values.get(at));
                     }
                 }
             }
-            open = again;
         }
         return found;
+    }
+
+    private List<Part> byRequest(List<Part> open) {
+        List<Part> parts = new ArrayList<>();
+        for (Part whole : open) {
+            int first = whole.first();
+            for (List<ByteSlice> batch : calls.batches(whole.keys())) {
+                for (int from = 0; from < batch.size(); from += PART_KEYS_MAX) {
+                    int to = Math.min(from + PART_KEYS_MAX, batch.size());
+                    parts.add(new Part(first + from, batch.subList(from, to)));
+                }
+                first += batch.size();
+            }
+        }
+        return parts;
     }
 
     /// The rows of each range, or null where there are `rowsMax` or more. All are null if they are too large together.
@@ -363,8 +384,8 @@ public final class SnapshotReader {
     /// Some rows, and the range that is left to read; null when all is read.
     public record Page(List<KeyValue> rows, @Nullable KeyRange rest) {}
 
-    /// The values of keys in order; null when they have to be asked for again.
-    private record Part(List<ByteSlice> keys, @Nullable List<@Nullable ByteSlice> values) {}
+    /// Consecutive keys of a read, from the one at the index `first` on.
+    private record Part(int first, List<ByteSlice> keys) {}
 
     /// Records what of a range was scanned, which is all but the rest.
     private void recordScan(KeyRange range, @Nullable KeyRange rest, boolean reverse) {
@@ -380,8 +401,11 @@ public final class SnapshotReader {
         }
     }
 
+    /// The values of keys in order; null when they have to be asked for again.
+    ///
     /// @param budget null for a single key
-    private Part getBatch(List<ByteSlice> keys, @Nullable ValueBudget budget) {
+    private @Nullable List<@Nullable ByteSlice> getBatch(
+            List<ByteSlice> keys, @Nullable ValueBudget budget) {
         if (reads != null) {
             keys.forEach(reads::add);
         }
@@ -389,7 +413,7 @@ public final class SnapshotReader {
         List<@Nullable ByteSlice> found = List.of();
         while (true) {
             if (budget != null && budget.isStopped()) {
-                return new Part(keys, null);
+                return null;
             }
             List<ByteSlice> open = found.isEmpty() ? keys : keys.subList(found.size(), keys.size());
             int bytesMax = open.size() == 1 ? Integer.MAX_VALUE : PAGE_BYTES_MAX;
@@ -407,7 +431,7 @@ public final class SnapshotReader {
                                             metLocks.passedOver(),
                                             metLocks.committed()));
             if (answer == null) {
-                return new Part(keys, null);
+                return null;
             }
             RegionReply.Values values = RegionCalls.as(RegionReply.Values.class, answer);
             if (values.error() != null) {
@@ -424,11 +448,11 @@ public final class SnapshotReader {
             List<@Nullable ByteSlice> kept =
                     budget == null ? values.values() : budget.keepAll(values.values());
             if (count == keys.size()) {
-                return new Part(keys, kept);
+                return kept;
             }
             found = joined(found, kept);
             if (found.size() == keys.size()) {
-                return new Part(keys, found);
+                return found;
             }
         }
     }
