@@ -12,6 +12,8 @@ import io.quorate.sql.activity.ClusterSessions;
 import io.quorate.sql.activity.SessionActivity;
 import io.quorate.sql.api.BackupService;
 import io.quorate.sql.backup.RestoreState.Phase;
+import io.quorate.sql.catalog.Catalog;
+import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.store.CatalogImage;
 import io.quorate.sql.catalog.store.CatalogStore;
 import io.quorate.sql.row.Keys;
@@ -110,7 +112,13 @@ final class Restores {
     private List<KeyRange> rangesOf(VersionPage catalog) {
         return own.dryRun(transaction -> {
             CatalogImage.replace(store, transaction, rowsOf(catalog));
-            return store.load(transaction).tables().stream()
+            Catalog restored = store.load(transaction);
+            if (env.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION
+                    && restored.scopes().values().stream()
+                            .anyMatch(each -> !each.routines().isEmpty())) {
+                throw RoutineDescriptor.clusterTooOld();
+            }
+            return restored.tables().stream()
                     .flatMap(table -> Keys.prefixesOf(table).stream())
                     .distinct()
                     .sorted()

@@ -1,5 +1,7 @@
 package io.quorate.sql.catalog;
 
+import io.quorate.common.error.ErrorCode;
+import io.quorate.common.error.QuorateException;
 import io.quorate.sql.function.Volatility;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +125,13 @@ public record RoutineDescriptor(
     }
 
     public record Setting(String name, String value) {}
+
+    public static QuorateException clusterTooOld() {
+        return new QuorateException(
+                        ErrorCode.FEATURE_NOT_SUPPORTED,
+                        "functions and procedures need cluster version " + CLUSTER_VERSION)
+                .withHint("Upgrade all nodes first.");
+    }
 
     /// The parameters that identify it among its overloads.
     public List<Parameter> inputs() {

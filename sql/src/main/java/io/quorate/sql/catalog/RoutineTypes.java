@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The types that the oids in a [RoutineDescriptor] stand for. Besides those of columns, they may be `trigger` and the
 /// row types of views.
@@ -38,6 +39,17 @@ public final class RoutineTypes {
                                 new SqlType.Field(
                                         fields.size() + 1, column.name(), column.type())));
         return SqlType.compositeOf((int) oid, view.name(), 0, fields);
+    }
+
+    /// False for a temporary routine whose types have been dropped under it, by another session or at a commit.
+    public static boolean exist(RoutineDescriptor routine, Schema schema) {
+        return Stream.concat(
+                        Stream.of(routine.typeOid()),
+                        routine.parameters().stream().map(RoutineDescriptor.Parameter::typeOid))
+                .allMatch(oid ->
+                        oid == TRIGGER.oid()
+                                || schema.typeByOid(oid.intValue()) != null
+                                || schema.relation(oid) != null);
     }
 
     /// The type of a call. That of several output parameters, and of a procedure's one, is `record` with their fields.

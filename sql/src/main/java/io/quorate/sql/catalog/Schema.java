@@ -426,7 +426,12 @@ public final class Schema {
 
     /// In order of oid.
     public Collection<RoutineDescriptor> routines() {
-        return objects().routines().values();
+        Collection<RoutineDescriptor> all = objects().routines().values();
+        return temporary.routines().isEmpty() ? all : all.stream().filter(this::isWhole).toList();
+    }
+
+    private boolean isWhole(RoutineDescriptor routine) {
+        return !isTemporary(routine.schema()) || RoutineTypes.exist(routine, this);
     }
 
     /// The users' routines of a name, in the order of the search path. A temporary one is only found with its schema.
@@ -435,8 +440,10 @@ public final class Schema {
         List<RoutineDescriptor> found = new ArrayList<>(0);
         for (String candidate : candidates(schema, searchPath)) {
             if (schema != null || !isTemporary(candidate)) {
-                having(Entry.key(Kind.ROUTINE, candidate, name))
-                        .forEach(each -> found.add((RoutineDescriptor) each));
+                having(Entry.key(Kind.ROUTINE, candidate, name)).stream()
+                        .map(RoutineDescriptor.class::cast)
+                        .filter(this::isWhole)
+                        .forEach(found::add);
             }
         }
         return found;

@@ -3,6 +3,7 @@ package io.quorate.sql.ddl;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.region.api.RegionClient;
+import io.quorate.sql.access.Securable;
 import io.quorate.sql.catalog.MaterializedQuery;
 import io.quorate.sql.catalog.NamespaceDescriptor;
 import io.quorate.sql.catalog.Relation;
@@ -20,6 +21,7 @@ import io.quorate.sql.ddl.resolve.ObjectNames;
 import io.quorate.sql.ddl.resolve.Relations;
 import io.quorate.sql.ddl.resolve.TypeResolver;
 import io.quorate.sql.ddl.resolve.UserTypes;
+import io.quorate.sql.ddl.role.OwnedDrops;
 import io.quorate.sql.ddl.role.Ownership;
 import io.quorate.sql.ddl.role.Roles;
 import io.quorate.sql.ddl.routine.RoutineChanges;
@@ -28,6 +30,7 @@ import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaManager;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.ddl.schema.StoredExpressions;
+import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.ddl.table.IdBlock;
 import io.quorate.sql.ddl.table.IndexChanges;
 import io.quorate.sql.ddl.table.LikeClause;
@@ -64,6 +67,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the statements that change the schema. Stateless; everything it changes belongs to the
@@ -211,7 +215,27 @@ public final class DdlExecutor {
 
     /// The statements about roles and their rights; returns the command tag.
     public String run(RoleStatement statement, DdlSession session) {
-        return Roles.run(statement, drop -> drop(drop, session), session);
+        OwnedDrops drops =
+                new OwnedDrops() {
+                    @Override
+                    public void dropRoutines(List<Securable> owned, boolean cascade) {
+                        Schema schema = session.changes().known();
+                        Dependents dependents = new Dependents(session);
+                        owned.forEach(object -> dependents.going(object.oid()));
+                        dependents.dropRoutines(
+                                owned.stream()
+                                        .map(object -> schema.routine(object.oid()))
+                                        .filter(Objects::nonNull)
+                                        .toList(),
+                                cascade);
+                    }
+
+                    @Override
+                    public void drop(ObjectStatement.Drop drop) {
+                        DdlExecutor.this.drop(drop, session);
+                    }
+                };
+        return Roles.run(statement, drops, session);
     }
 
     /// The statements about functions, procedures and aggregates; returns the command tag.

@@ -6,6 +6,7 @@ import io.quorate.common.codec.CorruptBytes;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.Expr;
+import io.quorate.sql.catalog.RoutineTypes;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.parse.ast.Compound;
 import io.quorate.sql.parse.ast.Expression;
@@ -201,14 +202,9 @@ public final class BoundSql {
                 : -1;
     }
 
-    /// A built-in type, a user's type or a table's row type; 42704 if it was dropped.
+    /// A built-in type, a user's type or a relation's row type; 42704 if it was dropped.
     public static SqlType type(int oid, Schema schema) {
-        SqlType type = schema.typeByOid(oid);
-        if (type == null) {
-            throw new QuorateException(
-                    ErrorCode.UNDEFINED_OBJECT, "type with OID " + oid + " does not exist");
-        }
-        return type;
+        return RoutineTypes.of(oid, schema);
     }
 
     private static boolean isReserved(QualifiedName name) {

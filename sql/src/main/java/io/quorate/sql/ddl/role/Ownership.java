@@ -18,7 +18,6 @@ import io.quorate.sql.catalog.SequenceDescriptor;
 import io.quorate.sql.catalog.TablePart;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
-import io.quorate.sql.ddl.table.Dependents;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.ObjectKind;
 import io.quorate.sql.parse.ast.ObjectStatement;
@@ -28,10 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Gives objects their owners: new ones, by OWNER TO, and by REASSIGN OWNED and DROP OWNED.
@@ -138,10 +135,7 @@ public final class Ownership {
     }
 
     /// REASSIGN OWNED and DROP OWNED, in the current database.
-    static void owned(
-            RoleStatement.Owned statement,
-            Consumer<ObjectStatement.Drop> drop,
-            DdlSession session) {
+    static void owned(RoleStatement.Owned statement, OwnedDrops drops, DdlSession session) {
         Name receiver = statement.receiver();
         Principal actor = session.principal();
         String denial =
@@ -162,7 +156,7 @@ public final class Ownership {
                                         role.name()));
             }
             if (heir == null) {
-                dropOwned(role, statement, drop, session);
+                dropOwned(role, statement, drops, session);
                 revokeAll(role.oid(), session);
                 continue;
             }
@@ -183,9 +177,9 @@ public final class Ownership {
     private static void dropOwned(
             RoleDescriptor role,
             RoleStatement.Owned statement,
-            Consumer<ObjectStatement.Drop> drop,
+            OwnedDrops drops,
             DdlSession session) {
-        dropOwnedRoutines(role, statement.cascade(), session);
+        drops.dropRoutines(ownedBy(role, session.changes().known()), statement.cascade());
         for (String noun : DROP_ORDER) {
             Schema schema = session.changes().known();
             List<Securable> objects =
@@ -209,7 +203,7 @@ public final class Ownership {
             if (!names.isEmpty()) {
                 ObjectKind kind =
                         ObjectKind.valueOf(noun.toUpperCase(Locale.ROOT).replace(' ', '_'));
-                drop.accept(
+                drops.drop(
                         new ObjectStatement.Drop(
                                 kind,
                                 false,
@@ -219,21 +213,6 @@ public final class Ownership {
                                 statement.position()));
             }
         }
-    }
-
-    /// The role's other objects are dropped next, so they may depend on its routines.
-    private static void dropOwnedRoutines(
-            RoleDescriptor role, boolean cascade, DdlSession session) {
-        Schema schema = session.changes().known();
-        List<Securable> owned = ownedBy(role, schema);
-        Dependents dependents = new Dependents(session);
-        owned.forEach(object -> dependents.going(object.oid()));
-        dependents.dropRoutines(
-                owned.stream()
-                        .map(object -> schema.routine(object.oid()))
-                        .filter(Objects::nonNull)
-                        .toList(),
-                cascade);
     }
 
     private static void revokeAll(long role, DdlSession session) {

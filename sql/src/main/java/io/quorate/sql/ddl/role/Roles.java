@@ -10,12 +10,10 @@ import io.quorate.sql.ddl.resolve.DdlErrors;
 import io.quorate.sql.ddl.schema.DdlSession;
 import io.quorate.sql.ddl.schema.SchemaTransaction;
 import io.quorate.sql.parse.ast.Name;
-import io.quorate.sql.parse.ast.ObjectStatement;
 import io.quorate.sql.parse.ast.RoleStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +28,7 @@ public final class Roles {
 
     /// Runs any but ALTER ROLE … SET, and returns the command tag.
     ///
-    /// @param drop drops objects for DROP OWNED
-    public static String run(
-            RoleStatement statement, Consumer<ObjectStatement.Drop> drop, DdlSession session) {
+    public static String run(RoleStatement statement, OwnedDrops drops, DdlSession session) {
         // What the role may do is read after the wait for other changes.
         session.changes().known();
         return switch (statement) {
@@ -63,7 +59,7 @@ public final class Roles {
                 yield grant.revoke() ? "REVOKE" : "GRANT";
             }
             case RoleStatement.Owned owned -> {
-                Ownership.owned(owned, drop, session);
+                Ownership.owned(owned, drops, session);
                 yield owned.receiver() == null ? "DROP OWNED" : "REASSIGN OWNED";
             }
             case RoleStatement.DefaultPrivileges defaults -> {

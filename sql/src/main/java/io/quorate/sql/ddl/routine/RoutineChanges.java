@@ -119,11 +119,7 @@ public final class RoutineChanges {
 
     private String schemaFor(QualifiedName name) {
         if (session.clusterVersion() < RoutineDescriptor.CLUSTER_VERSION) {
-            throw new QuorateException(
-                            ErrorCode.FEATURE_NOT_SUPPORTED,
-                            "functions and procedures need cluster version "
-                                    + RoutineDescriptor.CLUSTER_VERSION)
-                    .withHint("Upgrade all nodes first.");
+            throw RoutineDescriptor.clusterTooOld();
         }
         changes.known().refuseOtherDatabase(name.parts());
         privileges.requireCreate(Persistence.PERMANENT, name);

@@ -17,6 +17,7 @@ import io.quorate.sql.bind.scope.BindContext;
 import io.quorate.sql.bind.scope.OpenLiterals;
 import io.quorate.sql.catalog.ColumnDescriptor;
 import io.quorate.sql.catalog.Relation;
+import io.quorate.sql.catalog.RightsDescriptor;
 import io.quorate.sql.catalog.RoutineDescriptor;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.SequenceDescriptor;
@@ -305,7 +306,19 @@ final class SchemaChange implements DdlStatementSession, JobSession {
                                         table,
                                         services.binder().generatedOf(table, bindContext())));
         ExecutionContext context = context(changes().known());
-        return row -> columns.fill(row, context);
+        RightsDescriptor rights = changes().known().rights(table.oid());
+        if (rights == null || !columns.callRoutine()) {
+            return row -> columns.fill(row, context);
+        }
+        // Whoever rebuilds an index must not lend privileges to the functions that its owner chose.
+        return row ->
+                session.roles()
+                        .asDefiner(
+                                rights.owner(),
+                                () -> {
+                                    columns.fill(row, context);
+                                    return row;
+                                });
     }
 
     @Override
