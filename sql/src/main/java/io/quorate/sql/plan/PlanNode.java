@@ -95,6 +95,17 @@ public sealed interface PlanNode {
         }
     }
 
+    /// The same join by merging inputs that are ordered by its keys. INNER, LEFT, SEMI or ANTI. It keeps the order of the
+    /// left side.
+    ///
+    /// @param order of both inputs; a slot is a position among the join's keys
+    record MergeJoin(HashJoin join, List<SortKey> order, double rows) implements PlanNode {
+        @Override
+        public List<PlanNode> inputs() {
+            return join.inputs();
+        }
+    }
+
     /// @param condition over both rows; null for none
     record NestedLoop(
             JoinKind kind,

@@ -44,6 +44,7 @@ final class ValueDependence {
                             in(join.table().table(), conditions(join.filter()))
                                     || isLimited(join.input());
                     case PlanNode.HashJoin _,
+                            PlanNode.MergeJoin _,
                             PlanNode.NestedLoop _,
                             PlanNode.BatchedJoin _,
                             PlanNode.LateralJoin _ ->
@@ -99,7 +100,7 @@ final class ValueDependence {
     /// @param lookups whether a lookup join counts by itself
     private static boolean isJoin(PlanNode node, boolean lookups) {
         return switch (node) {
-            case PlanNode.HashJoin _, PlanNode.NestedLoop _ -> true;
+            case PlanNode.HashJoin _, PlanNode.MergeJoin _, PlanNode.NestedLoop _ -> true;
             case PlanNode.LookupJoin _, PlanNode.BatchedJoin _ ->
                     lookups || isJoin(node.inputs().getFirst(), false);
             case PlanNode.Project _,

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Generates queries whose plans take an order from indexes in part, through UNION ALL or through a window, with conditions
+/// Generates queries whose plans take an order from indexes in part, through UNION ALL, a window or a merge join, with conditions
 /// that are normalized or hashed.
 final class OrderQueries {
     /// Rows as the integers `x` and `y` and the text `z`, each of which leads an index somewhere.
@@ -30,7 +30,7 @@ final class OrderQueries {
 
     private Queries.Query query() {
         String from = " FROM " + rows() + " t" + (random.in100(45) ? " WHERE " + condition(2) : "");
-        return switch (random.below(12)) {
+        return switch (random.below(15)) {
             case 0 -> unordered("SELECT min(%s), max(%s)%s".formatted(column(), column(), from));
             case 1 ->
                     ordered(
@@ -49,6 +49,7 @@ final class OrderQueries {
             case 3 -> unordered("SELECT x, y, %s, %s%s".formatted(condition(3), list(), from));
             case 4 -> unordered(byRowKey());
             case 5, 6, 7 -> window(from);
+            case 8, 9, 10 -> join();
             default ->
                     ordered(
                             "SELECT x, y, z"
@@ -116,6 +117,32 @@ final class OrderQueries {
                 " LIMIT 7",
                 " LIMIT 4 OFFSET 2",
                 " LIMIT 2 OFFSET 9");
+    }
+
+    /// Ordered by its keys, so that it may merge.
+    private Queries.Query join() {
+        boolean twoKeys = random.in100(30);
+        String on =
+                "u.x = t.x"
+                        + (twoKeys ? " AND u.z = t.z" : "")
+                        + random.oneOf("", "", "", " AND u.y <> t.y", " AND u.y = t.x");
+        String order =
+                " ORDER BY "
+                        + (twoKeys ? keys("1", "2") : keys("1"))
+                        + (random.in100(40) ? limit() : "");
+        String keys = twoKeys ? "t.x, t.z" : "t.x";
+        String from = " FROM " + rows() + " t";
+        if (random.in100(30)) {
+            return ordered(
+                    "SELECT %s%s WHERE %sEXISTS (SELECT FROM %s u WHERE %s)%s"
+                            .formatted(keys, from, random.oneOf("", "NOT "), rows(), on, order));
+        }
+        from += random.oneOf(" JOIN ", " LEFT JOIN ") + rows() + " u ON " + on;
+        return ordered(
+                random.in100(60)
+                        ? "SELECT " + keys + from + order
+                        : "SELECT %s, count(*), sum(u.y + t.y)%s GROUP BY %1$s%s"
+                                .formatted(keys, from, order));
     }
 
     /// A call that counts rows has a unique order. Others see peers alike, and only their keys are returned.

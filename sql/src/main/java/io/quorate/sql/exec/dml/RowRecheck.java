@@ -54,6 +54,7 @@ public final class RowRecheck {
                                     && join.withKey()
                                     && supports(join.access());
                     case PlanNode.HashJoin join -> join.kind() == JoinKind.INNER;
+                    case PlanNode.MergeJoin merge -> merge.join().kind() == JoinKind.INNER;
                     case PlanNode.NestedLoop join -> join.kind() == JoinKind.INNER;
                     case PlanNode.Project _,
                             PlanNode.Filter _,
@@ -102,6 +103,7 @@ public final class RowRecheck {
                                             rows(join.right())
                                                     .filter(right -> keysMatch(join, left, right)))
                             .filter(passes(join.residual()));
+            case PlanNode.MergeJoin merge -> rows(merge.join());
             case PlanNode.NestedLoop join ->
                     pairs(join.left(), _ -> rows(join.right())).filter(passes(join.condition()));
             case PlanNode.Project project ->

@@ -90,8 +90,8 @@ public final class PlanCompiler {
             case PlanNode.Project project -> scalars(project.expressions());
             case PlanNode.ProjectSet project -> scalars(project.expressions());
             case PlanNode.Filter filter -> scalar(filter.condition());
-            case PlanNode.HashJoin join ->
-                    scalars(join.leftKeys()).scalars(join.rightKeys()).scalar(join.residual());
+            case PlanNode.HashJoin join -> join(join);
+            case PlanNode.MergeJoin merge -> join(merge.join());
             case PlanNode.NestedLoop join -> scalar(join.condition());
             case PlanNode.LookupJoin join ->
                     access(join.access(), join.filter()).scalar(join.residual());
@@ -145,6 +145,10 @@ public final class PlanCompiler {
             }
         }
         return scalar(filter);
+    }
+
+    private void join(PlanNode.HashJoin join) {
+        scalars(join.leftKeys()).scalars(join.rightKeys()).scalar(join.residual());
     }
 
     private void aggregate(PlanNode.Aggregate aggregate) {

@@ -22,6 +22,7 @@ public final class CostModel {
     private static final double EXPRESSION_CPU = 0.05;
     private static final double HASH_BUILD_CPU = 1;
     private static final double HASH_PROBE_CPU = 0.4;
+    private static final double MERGE_CPU = 1;
     private static final double ACCUMULATE_CPU = 0.25;
     private static final double GROUP_CPU = 2;
     private static final double PAIR_CPU = 0.5;
@@ -78,6 +79,10 @@ public final class CostModel {
 
     public static Cost hashJoin(double probeRows, double buildRows) {
         return Cost.ofCpu(buildRows * HASH_BUILD_CPU + probeRows * HASH_PROBE_CPU);
+    }
+
+    public static Cost mergeJoin(double outerRows, double innerRows) {
+        return Cost.ofCpu((outerRows + innerRows) * MERGE_CPU);
     }
 
     /// Costs more than a hash join of the same inputs, whose time depends less on wrong estimates.

@@ -42,6 +42,8 @@ public enum PlannerRule {
     REORDER_JOINS,
     /// Equal rows find each other by a hash table.
     HASH_JOIN,
+    /// A join whose rows are wanted in the order of its keys merges two ordered inputs.
+    MERGE_JOIN,
     /// The right rows of a join are looked up by an index.
     LOOKUP_JOIN,
     /// Join keys pass into joins, groupings and unions, and are looked up in their tables.

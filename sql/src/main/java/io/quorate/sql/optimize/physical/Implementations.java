@@ -25,6 +25,7 @@ public final class Implementations {
     private final Set<PlannerRule> rules;
     private final RegionPushdown pushdown;
     private final boolean mayNeedOrder;
+    private final boolean mayMerge;
     private final Lookups lookups;
 
     /// @param query the whole logical plan
@@ -32,6 +33,7 @@ public final class Implementations {
         this.rules = rules;
         this.pushdown = pushdown;
         this.mayNeedOrder = mayNeedOrder(query);
+        this.mayMerge = mayNeedOrder && rules.contains(PlannerRule.MERGE_JOIN);
         this.lookups = new Lookups(rules, this::scans);
     }
 
@@ -167,6 +169,10 @@ public final class Implementations {
         for (JoinSides sides : orientations) {
             operators.add(HashJoin.of(sides, uses(PlannerRule.HASH_JOIN)));
             operators.addAll(LookupJoin.all(sides, lookups));
+            MergeJoin merge = mayMerge ? MergeJoin.of(sides) : null;
+            if (merge != null) {
+                operators.add(merge);
+            }
         }
         if (uses(PlannerRule.COMMUTE_SEMI_JOINS)) {
             operators.addAll(SemiJoinLookup.all(written, lookups));

@@ -23,6 +23,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalFilter;
@@ -67,7 +68,15 @@ final class ColumnPruning {
             case Rel.Aggregate aggregate -> aggregate(node.getInput(0), aggregate, wanted);
             case Rel.ProjectSet project ->
                     withInput(node, Slots.of(project.expressions()), NO_ORDER);
-            case Rel.Window _ -> withInput(node, alsoRead(operator, wanted), NO_ORDER);
+            case Rel.Window window ->
+                    withInput(
+                            node,
+                            alsoRead(operator, wanted),
+                            firstSlot(
+                                    Stream.concat(
+                                            window.partition().stream(),
+                                            window.order().stream()
+                                                    .map(AggregateCall.Order::key))));
             case Rel.Lateral _ -> withInput(node, alsoRead(operator, wanted), orderSlot);
             case Rel.Distinct distinct -> {
                 BitSet read = (BitSet) wanted.clone();
@@ -75,7 +84,7 @@ final class ColumnPruning {
                 yield withInput(node, read, NO_ORDER);
             }
             case Rel.SetOperation union when union.kind() == Rel.SetKind.UNION && union.all() ->
-                    withInputs(node, input -> prune(input, wanted, NO_ORDER));
+                    withInputs(node, input -> prune(input, wanted, orderSlot));
             case Rel.With with -> with(node, with, wanted, orderSlot);
             default -> withInputs(node, this::apply);
         };
@@ -123,8 +132,23 @@ final class ColumnPruning {
         }
         BitSet read = (BitSet) wanted.clone();
         spec.keys().forEach(key -> read.set(key.slot()));
-        int first = spec.keys().isEmpty() ? NO_ORDER : spec.keys().getFirst().slot();
+        List<Expr> outputs =
+                Nodes.operator(input) instanceof Rel.Project project
+                        ? project.expressions()
+                        : Nodes.columns(input, 0);
+        int first =
+                firstSlot(
+                        spec.order().stream()
+                                .map(AggregateCall.Order::key)
+                                .filter(key ->
+                                        !(Exprs.replaceColumns(key, outputs)
+                                                instanceof Expr.Constant)));
         return Nodes.sort(prune(input, read, first), spec);
+    }
+
+    /// A column that the first of the keys reads.
+    private static int firstSlot(Stream<Expr> keys) {
+        return keys.findFirst().map(key -> Exprs.slots(key).nextSetBit(0)).orElse(NO_ORDER);
     }
 
     private RelNode multiJoin(MultiJoin join, BitSet wanted, int orderSlot) {

@@ -101,6 +101,11 @@ final class Explainer {
                 line("Hash Cond", equalities(join, join.leftKeys(), join.rightKeys()));
                 text(join.residual(), "Join Filter", pairNames(join), subplans);
             }
+            case PlanNode.MergeJoin merge -> {
+                PlanNode.HashJoin join = merge.join();
+                line("Merge Cond", equalities(join, join.leftKeys(), join.rightKeys()));
+                text(join.residual(), "Join Filter", pairNames(join), subplans);
+            }
             case PlanNode.NestedLoop join ->
                     text(join.condition(), "Join Filter", pairNames(join), subplans);
             case PlanNode.LookupJoin join -> {
@@ -306,6 +311,7 @@ final class Explainer {
             case PlanNode.ProjectSet project ->
                     texts(project.expressions(), names(project.input()));
             case PlanNode.HashJoin join -> joinNames(join.kind(), join);
+            case PlanNode.MergeJoin merge -> names(merge.join());
             case PlanNode.NestedLoop join -> joinNames(join.kind(), join);
             case PlanNode.BatchedJoin join -> joinNames(join.kind(), join);
             case PlanNode.BatchKeys keys -> numbered("key", keys.width());

@@ -30,6 +30,7 @@ final class PlanTitles {
             case PlanNode.ProjectSet project -> "ProjectSet";
             case PlanNode.Filter filter -> "Filter";
             case PlanNode.HashJoin join -> "Hash" + kind(join.kind()) + " Join";
+            case PlanNode.MergeJoin merge -> "Merge" + kind(merge.join().kind()) + " Join";
             case PlanNode.NestedLoop join -> "Nested Loop" + kind(join.kind());
             case PlanNode.LookupJoin join ->
                     (join.isIndexOnly() ? "Index Only Lookup" : "Index Lookup")
@@ -96,6 +97,7 @@ final class PlanTitles {
             }
             case PlanNode.FunctionScan scan -> all.put("Alias", scan.alias());
             case PlanNode.HashJoin join -> join(all, "Hash Join", join.kind());
+            case PlanNode.MergeJoin merge -> join(all, "Merge Join", merge.join().kind());
             case PlanNode.NestedLoop join -> join(all, "Nested Loop", join.kind());
             case PlanNode.BatchedJoin join -> join(all, "Batched Join", join.kind());
             case PlanNode.LateralJoin join -> join(all, "Nested Loop", join.kind());

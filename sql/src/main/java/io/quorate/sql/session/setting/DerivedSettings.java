@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 public final class DerivedSettings {
     /// The settings that switch an operator off.
     private static final Map<String, PlannerRule> OPERATOR_SWITCHES =
-            Map.of("enable_incremental_sort", PlannerRule.INCREMENTAL_SORT);
+            Map.of(
+                    "enable_incremental_sort",
+                    PlannerRule.INCREMENTAL_SORT,
+                    "enable_mergejoin",
+                    PlannerRule.MERGE_JOIN);
 
     private final Settings settings;
     private final BiFunction<Schema, List<String>, ObjectNames> names;
