@@ -1,5 +1,6 @@
 package io.quorate.sql.bind;
 
+import io.quorate.common.check.Check;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.Expr;
@@ -10,10 +11,14 @@ import io.quorate.sql.bind.scope.Binding;
 import io.quorate.sql.bind.scope.Closure;
 import io.quorate.sql.bind.scope.Place;
 import io.quorate.sql.bind.scope.Scope;
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.catalog.Schema;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Binds CALL as a query of one row, which tells the procedure and computes its arguments.
 public final class ProcedureCall {
@@ -57,6 +62,33 @@ public final class ProcedureCall {
                 types.stream().map(type -> OutputColumn.computed("", type)).toList(),
                 binding.parameters().finished(),
                 false);
+    }
+
+    /// For each output parameter its argument; null where there is none.
+    public static List<@Nullable Expression> outputArguments(
+            UtilityStatement.Call statement, BoundStatement bound, Schema schema) {
+        Rel.Values row = (Rel.Values) ((BoundStatement.BoundQuery) bound).rel();
+        Object oid = ((Expr.Constant) row.rows().getFirst().get(OID)).value();
+        List<RoutineDescriptor.Parameter> parameters =
+                Check.present(
+                                schema.routine((Long) Check.present(oid, "it is a constant")),
+                                "it was found")
+                        .parameters();
+        List<Expression.Argument> arguments = statement.call().arguments();
+        List<@Nullable Expression> outputs = new ArrayList<>();
+        for (int i = 0; i < parameters.size(); i++) {
+            Expression found = null;
+            for (int j = 0; j < arguments.size(); j++) {
+                String name = arguments.get(j).name();
+                if (name == null ? i == j : name.equals(parameters.get(i).name())) {
+                    found = arguments.get(j).value();
+                }
+            }
+            if (parameters.get(i).mode().isOutput()) {
+                outputs.add(found);
+            }
+        }
+        return outputs;
     }
 
     /// Resolution words its errors for functions.

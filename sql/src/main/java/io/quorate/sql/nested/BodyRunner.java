@@ -69,6 +69,9 @@ public interface BodyRunner extends AutoCloseable {
     BodyExpression prepareAssignment(
             String text, Expression variable, DataStatement.Target part, Expression value);
 
+    /// For each output parameter of the procedure that a CALL names, its argument; null where there is none.
+    List<@Nullable Expression> outputArguments(BodyStatement call, Variables variables);
+
     // Types.
 
     /// Changes whenever names may have come to mean other objects.

@@ -280,6 +280,12 @@ final class Activation implements Variables, AutoCloseable {
                     ErrorCode.SYNTAX_ERROR,
                     "record variable cannot be part of multiple-item INTO list");
         }
+        assignEach(targets, columns, given);
+    }
+
+    /// Gives each variable one value. Missing values are null, and further ones are ignored.
+    void assignEach(
+            List<Names.Found> targets, List<OutputColumn> columns, @Nullable Object[] given) {
         for (int i = 0; i < targets.size(); i++) {
             boolean isGiven = i < given.length;
             assign(

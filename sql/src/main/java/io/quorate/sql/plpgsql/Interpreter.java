@@ -7,7 +7,6 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.sql.nested.BodyRows;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyType;
-import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.plpgsql.syntax.Command;
 import io.quorate.sql.plpgsql.syntax.Conditions;
 import io.quorate.sql.plpgsql.syntax.Fragment;
@@ -15,6 +14,7 @@ import io.quorate.sql.plpgsql.syntax.Names;
 import io.quorate.sql.plpgsql.syntax.Slot;
 import io.quorate.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the commands of one call. Each method returns null if control goes on to the next command, and otherwise the
@@ -29,7 +29,7 @@ final class Interpreter {
     private final Reports reports;
 
     /// @param set null unless the function returns one
-    Interpreter(Activation activation, @Nullable RowStore set) {
+    Interpreter(Activation activation, @Nullable Consumer<@Nullable Object> set) {
         this.activation = activation;
         runner = activation.runner();
         results = new Results(activation, set);

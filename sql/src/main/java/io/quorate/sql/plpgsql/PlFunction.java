@@ -8,7 +8,6 @@ import io.quorate.sql.nested.BodyExpression;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.BodyType;
-import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.plpgsql.syntax.Fragment;
 import io.quorate.sql.plpgsql.syntax.Header;
@@ -19,6 +18,7 @@ import io.quorate.sql.type.TypeKind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ public final class PlFunction {
     /// Throws if the source has a syntax error.
     ///
     /// @param signature as CONTEXT shows it, such as `f(integer)`
-    public PlFunction(Header header, String signature, String source, BodyRunner runner) {
+    PlFunction(Header header, String signature, String source, BodyRunner runner) {
         this.signature = signature;
         program = Program.parse(header, source);
         precedence = program.precedence() == null ? precedenceOf(runner) : program.precedence();
@@ -86,16 +86,18 @@ public final class PlFunction {
     }
 
     /// Throws unless the types of all its variables exist.
-    public void checkTypes(BodyRunner runner) {
+    void checkTypes(BodyRunner runner) {
         program.slots().forEach(slot -> typeOf(slot, runner));
     }
 
     /// Returns its value: with several output parameters, and for a procedure with any, a record of them.
     ///
     /// @param arguments one for each input parameter
-    /// @param set takes the values of a set-returning function, each as a row of one column; null for any other
-    public @Nullable Object call(
-            BodyRunner runner, @Nullable Object[] arguments, @Nullable RowStore set) {
+    /// @param set takes the values of a set-returning function; null for any other
+    @Nullable Object call(
+            BodyRunner runner,
+            @Nullable Object[] arguments,
+            @Nullable Consumer<@Nullable Object> set) {
         try (Activation activation = new Activation(this, runner)) {
             List<Header.Parameter> parameters = header().parameters();
             int given = 0;

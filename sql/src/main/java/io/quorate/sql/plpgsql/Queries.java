@@ -10,6 +10,7 @@ import io.quorate.sql.nested.BodyRunner.Result;
 import io.quorate.sql.nested.BodyStatement;
 import io.quorate.sql.nested.Variables;
 import io.quorate.sql.parse.ast.DataStatement;
+import io.quorate.sql.parse.ast.Expression;
 import io.quorate.sql.parse.ast.Name;
 import io.quorate.sql.parse.ast.Query;
 import io.quorate.sql.parse.ast.Statement;
@@ -17,6 +18,7 @@ import io.quorate.sql.parse.ast.TransactionStatement;
 import io.quorate.sql.parse.ast.UtilityStatement;
 import io.quorate.sql.plpgsql.syntax.Command;
 import io.quorate.sql.plpgsql.syntax.Fragment;
+import io.quorate.sql.plpgsql.syntax.Names;
 import io.quorate.sql.plpgsql.syntax.Slot;
 import io.quorate.sql.type.SqlType;
 import java.util.ArrayList;
@@ -54,7 +56,10 @@ final class Queries {
         BodyStatement statement = activation.statement(command.statement());
         Statement tree = statement.tree();
         refuseClientCommand(tree, "unsupported transaction command in PL/pgSQL");
-        Command.Into into = command.into();
+        Command.Into into =
+                tree instanceof UtilityStatement.Call
+                        ? outputsOf(statement, command)
+                        : command.into();
         boolean changesRows = tree instanceof DataStatement;
         FirstRow first = new FirstRow();
         int rowsMax = into == null ? 0 : into.isStrict() || changesRows ? 2 : 1;
@@ -69,7 +74,14 @@ final class Queries {
                 throw tooManyRows()
                         .withHint("Make sure the query returns a single row, or use LIMIT 1.");
             }
-            assign(into, result, first);
+            if (tree instanceof UtilityStatement.Call && result.columns() != null) {
+                activation.assignEach(
+                        into.targets(),
+                        result.columns(),
+                        Check.present(first.values, "it has a row"));
+            } else {
+                assign(into, result, first);
+            }
         } else if (result.columns() != null) {
             QuorateException error =
                     new QuorateException(
@@ -79,6 +91,32 @@ final class Queries {
                             "If you want to discard the results of a SELECT, use PERFORM instead.")
                     : error;
         }
+    }
+
+    /// The variables that a CALL passes for output parameters; null if it has none.
+    private Command.@Nullable Into outputsOf(BodyStatement call, Command.Run command) {
+        List<Names.Found> targets = new ArrayList<>();
+        for (Expression argument : runner.outputArguments(call, activation)) {
+            Names.Found target =
+                    command.statement()
+                            .names()
+                            .find(
+                                    switch (argument) {
+                                        case Expression.ColumnReference name -> name.parts();
+                                        case Expression.Parameter number ->
+                                                List.of("$" + number.number());
+                                        case null, default -> List.of();
+                                    });
+            if (target == null || target.slot().isConstant()) {
+                throw new QuorateException(
+                        ErrorCode.SYNTAX_ERROR,
+                        "procedure output parameter "
+                                + (targets.size() + 1)
+                                + " has no writable argument");
+            }
+            targets.add(target);
+        }
+        return targets.isEmpty() ? command.into() : new Command.Into(targets, false);
     }
 
     void perform(Command.Perform command) {

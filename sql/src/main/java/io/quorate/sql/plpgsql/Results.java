@@ -5,12 +5,12 @@ import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.nested.BodyType;
-import io.quorate.sql.nested.RowStore;
 import io.quorate.sql.plpgsql.syntax.Command;
 import io.quorate.sql.plpgsql.syntax.Header;
 import io.quorate.sql.type.SqlType;
 import io.quorate.sql.type.TypeKind;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What one call returns.
@@ -21,11 +21,11 @@ final class Results {
     private final Activation activation;
     private final Header header;
     private final BodyType type;
-    private final @Nullable RowStore set;
+    private final @Nullable Consumer<@Nullable Object> set;
     private @Nullable Object value;
     private BodyType valueType;
 
-    Results(Activation activation, @Nullable RowStore set) {
+    Results(Activation activation, @Nullable Consumer<@Nullable Object> set) {
         this.activation = activation;
         this.set = set;
         header = activation.function().header();
@@ -53,6 +53,9 @@ final class Results {
 
     /// A row of RETURN QUERY, whose columns have passed [#requireStructure].
     void takeRow(List<OutputColumn> columns, @Nullable Object[] row) {
+        if (type.domain() != 0) {
+            activation.runner().checkDomain(row[0], type);
+        }
         add(
                 isRow()
                         ? Conversion.record(type.fields().isEmpty() ? columns : type.fields(), row)
@@ -60,7 +63,7 @@ final class Results {
     }
 
     private void add(@Nullable Object next) {
-        Check.present(set, "the function returns a set").add(new Object[] {next});
+        Check.present(set, "the function returns a set").accept(next);
     }
 
     void requireStructure(List<OutputColumn> columns) {

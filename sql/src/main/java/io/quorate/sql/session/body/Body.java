@@ -9,6 +9,7 @@ import io.quorate.sql.algebra.BoundStatement;
 import io.quorate.sql.algebra.OutputColumn;
 import io.quorate.sql.api.Portal;
 import io.quorate.sql.api.Session.Notice;
+import io.quorate.sql.bind.ProcedureCall;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.catalog.TableDescriptor;
 import io.quorate.sql.catalog.TypeDescriptor;
@@ -175,6 +176,15 @@ final class Body implements BodyRunner {
                 text,
                 Statements.valueOf(value, TypeName.system("text", 0)),
                 new BodyPlan.Part(variable, part, value));
+    }
+
+    @Override
+    public List<@Nullable Expression> outputArguments(BodyStatement call, Variables variables) {
+        Schema schema = session.schema();
+        return ProcedureCall.outputArguments(
+                (UtilityStatement.Call) call.tree(),
+                bind((BodyPlan) call, schema, variables).statement(),
+                schema);
     }
 
     private BodyPlan.Bound bind(BodyPlan plan, Schema schema, Variables variables) {

@@ -13,6 +13,7 @@ import io.quorate.sql.function.Signature;
 import io.quorate.sql.nested.BodyRunner;
 import io.quorate.sql.nested.RoutineHost;
 import io.quorate.sql.nested.RowStore;
+import io.quorate.sql.plpgsql.PlPgSql;
 import io.quorate.sql.routine.Language;
 import io.quorate.sql.routine.SqlLanguage;
 import io.quorate.sql.routine.TypedRoutine;
@@ -36,7 +37,11 @@ public final class SessionRoutines {
 
     private final SessionScope session;
     private final Map<String, Language> languages =
-            Map.of(RoutineDescriptor.SQL, new SqlLanguage());
+            Map.of(
+                    RoutineDescriptor.SQL,
+                    new SqlLanguage(),
+                    RoutineDescriptor.PLPGSQL,
+                    new PlPgSql());
     private final Map<Integer, List<Known>> known = new HashMap<>();
 
     private static final class Known {

@@ -102,6 +102,11 @@ public final class SqlConversation implements AutoCloseable {
         return session.takeNotifications().stream().map(Session.Notification::payload).toList();
     }
 
+    /// The messages of the notices since the last call.
+    public List<String> takeNotices() {
+        return session.takeNotices().stream().map(Session.Notice::message).toList();
+    }
+
     /// From any thread: ends the statement that runs.
     void cancel() {
         session.cancel();

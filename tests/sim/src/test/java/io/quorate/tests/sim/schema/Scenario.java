@@ -155,6 +155,14 @@ final class Scenario implements AutoCloseable {
             return result;
         }
 
+        List<String> takeNotices() {
+            return world.call(env, sql::takeNotices);
+        }
+
+        List<String> takeNotifications() {
+            return world.call(env, sql::takeNotifications);
+        }
+
         QuorateException lastError() {
             return lastError;
         }

@@ -1,0 +1,74 @@
+package io.quorate.sql.plpgsql;
+
+import io.quorate.sql.catalog.RoutineDescriptor;
+import io.quorate.sql.nested.BodyRunner;
+import io.quorate.sql.plpgsql.syntax.Header;
+import io.quorate.sql.routine.Language;
+import io.quorate.sql.routine.TypedRoutine;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// `LANGUAGE plpgsql`.
+public final class PlPgSql implements Language {
+    @Override
+    public void validate(TypedRoutine routine, BodyRunner runner) {
+        compile(routine, runner).checkTypes(runner);
+    }
+
+    @Override
+    public @Nullable Object call(
+            TypedRoutine routine, @Nullable Object[] arguments, BodyRunner runner) {
+        return cached(routine, runner).call(runner, arguments, null);
+    }
+
+    @Override
+    public void callForSet(
+            TypedRoutine routine,
+            @Nullable Object[] arguments,
+            BodyRunner runner,
+            Consumer<@Nullable Object> results) {
+        cached(routine, runner).call(runner, arguments, results);
+    }
+
+    private static PlFunction cached(TypedRoutine routine, BodyRunner runner) {
+        return runner.cached(
+                routine,
+                PlFunction.class,
+                sourceOf(routine).length(),
+                () -> compile(routine, runner));
+    }
+
+    private static PlFunction compile(TypedRoutine routine, BodyRunner runner) {
+        RoutineDescriptor descriptor = routine.descriptor();
+        Header.Kind kind =
+                descriptor.returnsTrigger()
+                        ? Header.Kind.TRIGGER
+                        : descriptor.kind() == RoutineDescriptor.Kind.PROCEDURE
+                                ? Header.Kind.PROCEDURE
+                                : Header.Kind.FUNCTION;
+        List<Header.Parameter> parameters =
+                routine.parameters().stream()
+                        .map(each ->
+                                new Header.Parameter(
+                                        each.name(),
+                                        each.type(),
+                                        each.mode().isInput(),
+                                        each.mode().isOutput()))
+                        .toList();
+        return new PlFunction(
+                new Header(
+                        kind,
+                        descriptor.name(),
+                        parameters,
+                        routine.result(),
+                        descriptor.returnsSet()),
+                routine.signature(),
+                sourceOf(routine),
+                runner);
+    }
+
+    private static String sourceOf(TypedRoutine routine) {
+        return ((RoutineDescriptor.Source) routine.descriptor().body()).text();
+    }
+}
