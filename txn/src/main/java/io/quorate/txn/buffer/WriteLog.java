@@ -113,7 +113,10 @@ final class WriteLog {
         int valueLength = value == null ? 0 : value.length();
         int length = HEADER_BYTES + key.length() + valueLength;
         if (chunks.isEmpty() || chunks.getLast().length - usedBytes < length) {
-            int usual = chunks.isEmpty() ? FIRST_CHUNK_BYTES : CHUNK_BYTES;
+            int usual =
+                    chunks.isEmpty()
+                            ? FIRST_CHUNK_BYTES
+                            : (int) Math.min(CHUNK_BYTES, 2L * chunks.getLast().length);
             chunks.add(new byte[Math.max(usual, length)]);
             usedBytes = 0;
         }

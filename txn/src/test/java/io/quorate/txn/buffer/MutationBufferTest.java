@@ -3,6 +3,7 @@ package io.quorate.txn.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.quorate.common.bytes.ByteSlice;
 import io.quorate.common.error.ErrorCode;
 import io.quorate.common.error.QuorateException;
@@ -11,6 +12,7 @@ import io.quorate.tso.api.Timestamp;
 import io.quorate.txn.api.DuplicateError;
 import io.quorate.txn.api.WriteMemory;
 import io.quorate.txn.buffer.MutationBuffer.OwnRow;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -44,6 +46,24 @@ class MutationBufferTest {
         assertThat(buffer.isEmpty()).isTrue();
         buffer.put(key, large.slice(1), null, Timestamp.ZERO);
         assertThat(buffer.isEmpty()).isFalse();
+    }
+
+    @Test
+    void aSmallTransactionAllocatesInProportionToItsWrites() {
+        WriteMemory memory = new WriteMemory(1L << 30);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        ByteSlice value = ByteSlice.wrap(new byte[200]);
+        long allocated = 0;
+        // The first run loads classes.
+        for (int run = 0; run < 2; run++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            MutationBuffer buffer = new MutationBuffer(memory);
+            for (int key = 0; key < 10; key++) {
+                buffer.put(ByteSlice.of(key), value, null, Timestamp.ZERO);
+            }
+            allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        }
+        assertThat(allocated).isLessThan(8 << 10);
     }
 
     /// Random writes, savepoints and rollbacks, against whole copies of a map.
