@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// The frames that wait for a connection's event loop, which sends them all in one write.
 ///
@@ -25,6 +26,9 @@ final class Outbox {
     /// A buffer is closed at this size.
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /// Of the frames that go to an idle socket without passing Netty's buffers.
+    private static final int DIRECT_BYTES = 16 << 10;
+
     private static final AttributeKey<Outbox> KEY = AttributeKey.valueOf(Outbox.class.getName());
 
     private final Channel channel;
@@ -33,6 +37,9 @@ final class Outbox {
 
     /// Whether a thread, or a task of the event loop, has the sole right to take frames and write them.
     private final AtomicBoolean isOwned = new AtomicBoolean();
+
+    /// Used by the owner.
+    private @Nullable ByteBuffer direct;
 
     private record Encoded(ByteSlice head, ByteSlice body) {
         int length() {
@@ -73,6 +80,7 @@ final class Outbox {
                 && !channel.eventLoop().inEventLoop()
                 && plain.isDrained()) {
             writeNow(plain);
+            release();
         } else {
             schedule();
         }
@@ -100,25 +108,31 @@ final class Outbox {
         }
     }
 
-    /// Writes the oldest frame if it is small. What the socket does not take stays first in the queue.
+    /// Writes the oldest frames, as many as fit into one small buffer. What the socket does not take stays first in the queue.
     private void writeNow(PlainChannel plain) {
-        Encoded frame = frames.peekFirst();
-        if (frame != null && frame.length() <= BUFFER_BYTES) {
+        ByteBuffer buffer =
+                direct == null ? ByteBuffer.allocateDirect(DIRECT_BYTES) : direct.clear();
+        direct = buffer;
+        for (Encoded frame = frames.peekFirst();
+                frame != null && frame.length() <= buffer.remaining();
+                frame = frames.peekFirst()) {
             frames.removeFirst();
-            ByteSlice whole = frame.head().concat(frame.body());
-            ByteBuffer buffer = whole.asByteBuffer();
-            try {
-                plain.writeNow(buffer);
-            } catch (IOException broken) {
-                channel.pipeline().fireExceptionCaught(broken);
-            }
-            int written = whole.length() - buffer.remaining();
-            bytes.addAndGet(-written);
-            if (buffer.hasRemaining()) {
-                frames.addFirst(new Encoded(ByteSlice.EMPTY, whole.slice(written)));
-            }
+            buffer.put(frame.head().asByteBuffer()).put(frame.body().asByteBuffer());
         }
-        release();
+        if (!buffer.flip().hasRemaining()) {
+            return;
+        }
+        try {
+            plain.writeNow(buffer);
+        } catch (IOException broken) {
+            channel.pipeline().fireExceptionCaught(broken);
+        }
+        bytes.addAndGet(-buffer.position());
+        if (buffer.hasRemaining()) {
+            byte[] rest = new byte[buffer.remaining()];
+            buffer.get(rest);
+            frames.addFirst(new Encoded(ByteSlice.EMPTY, ByteSlice.wrap(rest)));
+        }
     }
 
     /// On the event loop: sends the frame and closes the connection.
@@ -129,6 +143,16 @@ final class Outbox {
     }
 
     private void flush() {
+        if (channel instanceof PlainChannel plain && plain.isDrained()) {
+            writeNow(plain);
+        }
+        if (!frames.isEmpty()) {
+            writeThroughNetty();
+        }
+        release();
+    }
+
+    private void writeThroughNetty() {
         List<Encoded> batch = new ArrayList<>();
         int batchBytes = 0;
         for (Encoded frame = frames.poll(); frame != null; frame = frames.poll()) {
@@ -144,7 +168,6 @@ final class Outbox {
             write(batch, batchBytes);
         }
         channel.flush();
-        release();
     }
 
     private void write(List<Encoded> batch, int batchBytes) {

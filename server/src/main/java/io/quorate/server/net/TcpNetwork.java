@@ -2,6 +2,7 @@ package io.quorate.server.net;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -134,12 +135,14 @@ public final class TcpNetwork implements Network, AutoCloseable {
         loops = new EventLoops(scheduler);
         dialer = new Dialer(loops.group(), resolver, heartbeat, tls);
         setPeers(others);
+        ChannelFactory<NioServerSocketChannel> listeners =
+                tls.isEnabled() ? NioServerSocketChannel::new : PlainChannel.Listener::new;
         Frame pong = new Frame.Reply(Frame.NO_CALL, 0, ByteSlice.EMPTY);
         try {
             listener =
                     new ServerBootstrap()
                             .group(loops.group())
-                            .channel(NioServerSocketChannel.class)
+                            .channelFactory(listeners)
                             .option(ChannelOption.SO_REUSEADDR, true)
                             .childOption(ChannelOption.TCP_NODELAY, true)
                             .childHandler(
