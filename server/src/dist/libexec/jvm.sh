@@ -65,20 +65,29 @@ configure_jvm() {
     fail "QUORATE_HEAP is '$QUORATE_HEAP'; set it to a size (4g) or a percentage of memory (1% to 99%)."
   fi
 
-  # Shenandoah collects concurrently, where the parallel collector pauses for up to 200 ms. It starts cycles early, so
-  # that a large statement does not outrun it, and polls less often than by default. Its barriers enlarge compiled code;
-  # the inlining limits cut compilation by a third. Oracle's JDK does not include it.
-  case ${QUORATE_GC:-$(grep -q '^IMPLEMENTOR="Oracle' "$runtime/release" && echo parallel || echo shenandoah)} in
+  # Limits on inlining cut the JIT's work by a third.
+  jvm+=(-XX:InlineSmallCode=1000 -XX:FreqInlineSize=150)
+
+  # Options that name Shenandoah were written for it.
+  local collector=g1
+  if [[ "${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *Shenandoah* ]]; then
+    collector=shenandoah
+  fi
+  # The heap has its full size from the start, and a page becomes resident when first used. Unlike -Xms, the percentage
+  # follows a smaller -Xmx.
+  case ${QUORATE_GC:-$collector} in
+    # Reads need no barrier, so its code is smaller and compiled sooner than Shenandoah's. What survives two collections
+    # is mostly cache, and is not copied again.
+    g1) jvm+=(-XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:MaxTenuringThreshold=2 -XX:InitialRAMPercentage=100) ;;
+    # It starts cycles early, so that a large statement does not outrun it, and polls less often than by default. It asks
+    # for huge pages only for the initial heap. Oracle's JDK does not include it.
     shenandoah)
       jvm+=(-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational -XX:+UnlockExperimentalVMOptions
         -XX:ShenandoahMinFreeThreshold=45 -XX:ShenandoahControlIntervalMin=10 -XX:ShenandoahControlIntervalMax=20
-        -XX:InlineSmallCode=1000 -XX:FreqInlineSize=150)
-      # It asks for huge pages only for the initial heap, so that is all of it; a page becomes resident when first used.
-      # Unlike -Xms, the percentage follows a smaller -Xmx.
-      jvm+=(-XX:InitialRAMPercentage=100 -XX:-ShenandoahUncommit)
+        -XX:InitialRAMPercentage=100 -XX:-ShenandoahUncommit)
       ;;
     parallel) jvm+=(-XX:+UseParallelGC) ;;
-    *) fail "QUORATE_GC is '$QUORATE_GC'; set it to shenandoah (short pauses) or parallel (more throughput)." ;;
+    *) fail "QUORATE_GC is '$QUORATE_GC'; set it to g1, shenandoah (shortest pauses) or parallel (longest)." ;;
   esac
 
   # RocksDB's cache is filled and evicted by many threads. glibc would give each an arena that keeps what was freed there.

@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.quorate.tools.bank.FreePorts;
 import io.quorate.tools.bank.JdbcUrls;
@@ -71,12 +71,12 @@ final class TarballIT {
         assertThat(flags("", "-Xmx384m")).contains("-XX:MaxHeapSize=" + (384 << 20));
     }
 
-    /// Only the initial heap gets huge pages.
     @Test
-    void shenandoahStartsWithItsWholeHeap() throws IOException {
-        String flags = flags("", "-Xmx384m");
-        assumeTrue(flags.contains("-XX:+UseShenandoahGC"));
-        assertThat(flags).contains("-XX:InitialHeapSize=" + (384 << 20));
+    void theCollectorIsG1UnlessTheOptionsNameShenandoah() throws IOException {
+        assertThat(flags("", "-Xmx384m"))
+                .contains("-XX:+UseG1GC", "-XX:InitialHeapSize=" + (384 << 20));
+        assumeFalse(System.getProperty("java.vendor").startsWith("Oracle"));
+        assertThat(flags("", "-Xms256m -XX:+ShenandoahUncommit")).contains("-XX:+UseShenandoahGC");
     }
 
     @Test
