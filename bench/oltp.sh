@@ -14,6 +14,8 @@
 # Quorate is restarted before each workload that has a rate. Its first minute, seconds 10 to 40, is reported beside
 # the warm rate. `three` and `leading` share their processes and warm-up.
 #
+# BASELINE=COMMAND adds a cluster of another build to the rounds of `one` and `three`. It is never restarted.
+#
 # WORKLOADS, by default the first seven:
 #   point_select read_only read_write write_only insert    sysbench's oltp_* scripts
 #   tpcb-like    pgbench's, with prepared statements
@@ -32,6 +34,7 @@
 #   KEEP_DATA=DIR         keeps all servers' data in DIR/quorate-bench for the next run, also of another build
 #   NODE_PORTS="1 2 3"    uses these running Quorate nodes, in the order of their ids, without a first minute, and
 #   PG_PORTS="1 2 3"      this running PostgreSQL, primary first: on 127.0.0.1, with user and database `quorate`
+#   RESTART_FOR="W ..."   restarts only before these workloads; the others warm up sooner, and have no first minute
 #   LOAD=missing          loads the tables that no earlier run has loaded at this size; or `always`, or `never`
 #   QUORATE=COMMAND       the build to measure; CLIENT=COMMAND is the build that runs tpcc-like and bank
 #
@@ -49,6 +52,7 @@ read -ra topologies <<<"${TOPOLOGIES:-${TOPOLOGY:-one three leading scattered}}"
 [[ $postgres =~ ^(yes|no)$ ]] || refuse "POSTGRES is yes or no"
 if [ -n "${NODE_PORTS:-}" ]; then
   [ -z "${TOPOLOGIES:-}" ] || refuse "the nodes at NODE_PORTS have their topology; leave out TOPOLOGIES"
+  [ -z "${BASELINE:-}" ] || refuse "BASELINE needs TOPOLOGIES, not NODE_PORTS"
   clusters=(running)
 else
   # Each entry is a cluster, as the list of the topologies that are measured on it.
@@ -82,16 +86,33 @@ fi
 if [ "$action" = measure ]; then oltp load "$pg_ports"; fi
 if [ "$restore_postgres" = yes ]; then ask "$pg_port" postgres "create database loaded template quorate"; fi
 
+baseline_ports=
+baseline_pid=
+start_baseline() { # topology
+  local served
+  exec 8< <(KEEP_DATA=${kept:+$kept/baseline} POSTGRES=no TOPOLOGIES=$1 QUORATE=$BASELINE BASELINE='' \
+    exec bench/oltp.sh serve)
+  baseline_pid=$!
+  read -r served <&8 || refuse "the baseline did not start"
+  baseline_ports=$(cut -d "'" -f 2 <<<"$served")
+}
+stop_baseline() {
+  if [ -n "$baseline_pid" ] && kill "$baseline_pid"; then wait "$baseline_pid" || true; fi
+  baseline_pid='' baseline_ports=''
+}
+trap 'stop_baseline; finish' EXIT
+
 measure_cluster() {
   local workload processes
-  oltp load "$node_ports" || return
+  oltp load "$node_ports" && oltp load "$baseline_ports" || return
   for workload in $(oltp workloads); do
     processes=running
-    if [ "$cluster" != running ] && oltp has-rate "$workload"; then
+    if [ "$cluster" != running ] && oltp restarts-for "$workload"; then
       restart_quorate
       processes=fresh
     fi
-    oltp measure "$workload" "$cluster" "$processes" "$node_ports" "$pg_ports" "$results" || return
+    oltp measure "$workload" "$cluster" "$processes" "$node_ports" "$pg_ports" "$baseline_ports" "$results" \
+      || return
   done
 }
 
@@ -114,11 +135,13 @@ for cluster in "${clusters[@]}"; do
     echo "Serving; Ctrl-C or \`kill $$\` stops the servers." >&2
     while sleep 1; do :; done
   fi
+  if [ -n "${BASELINE:-}" ] && [[ $cluster =~ one|three ]]; then start_baseline "${BASH_REMATCH[0]}"; fi
   if ! measure_cluster; then
     if [ -z "${NODE_PORTS:-}" ]; then tail -n 20 "$q_folder"/q*.log >&2; fi
     status=1
     break
   fi
+  stop_baseline
   stop_quorate
 done
 oltp report "$results"

@@ -7,7 +7,7 @@ from typing import NamedTuple, TypeVar
 
 import datasets
 import settings
-from servers import POSTGRES, QUORATE
+from servers import BASELINE, POSTGRES, QUORATE
 
 NONE = "–"
 T = TypeVar("T")
@@ -37,7 +37,7 @@ class Report:
         if rates:
             parts += ["### Transactions per second",
                       self._comparison([self._compared(name, name, "tps") for name in rates] + self._mean()),
-                      *self._first_minute(rates),
+                      *self._first_minute(rates), *self._baseline(rates),
                       "### Latency and cost per transaction", self._costs(rates),
                       "CPU time is that of all server processes, standbys included. Calls and one-way messages go "
                       "from one node to another; fsyncs are those of the three Raft logs. Retries are the errors "
@@ -106,6 +106,20 @@ class Report:
         return [f"### Seconds {settings.FIRST_MINUTE_FROM} to {settings.FIRST_MINUTE_TO} on freshly started processes",
                 _table(head, rows)]
 
+    def _baseline(self, workloads: list[str]) -> list[str]:
+        """The baseline's clients are always on all nodes."""
+        rows = []
+        for topology in self._topologies:
+            for workload in workloads:
+                ratios = self._ratios(topology, workload, "tps", BASELINE)
+                if ratios:
+                    rows.append([topology.capitalize(), workload,
+                                 *(_cell(self._values(topology, workload, system, label))
+                                   for label in ("tps", "CPU µs", "JIT cores") for system in (QUORATE, BASELINE)),
+                                 f"**{_cell(ratios)}**", _cell(ratios, min)])
+        head = ["", "", "tps", BASELINE, "CPU µs", BASELINE, "JIT cores", BASELINE, "Ratio, median", "Ratio, lowest"]
+        return ["### Against the baseline", _table(head, rows)] if rows else []
+
     def _costs(self, workloads: list[str]) -> str:
         medians = ("p99 ms", "CPU µs", "calls", "messages", "fsyncs", "warm-up s", "JIT cores")
         rows = [[topology.capitalize(), workload, system,
@@ -122,9 +136,9 @@ class Report:
             return NONE
         return f"{retries:,.0f} ({100 * retries / transactions:.2f} %)" if retries else "0"
 
-    def _ratios(self, topology: str, workload: str, label: str) -> list[float]:
+    def _ratios(self, topology: str, workload: str, label: str, peer: str = POSTGRES) -> list[float]:
         better = next((one.better for one in self._records if (one.workload, one.label) == (workload, label)), "")
-        pairs = zip(self._values(topology, workload, QUORATE, label), self._values(topology, workload, POSTGRES, label))
+        pairs = zip(self._values(topology, workload, QUORATE, label), self._values(topology, workload, peer, label))
         if better == "higher":
             return [ours / theirs for ours, theirs in pairs]
         return [theirs / ours for ours, theirs in pairs] if better == "lower" else []

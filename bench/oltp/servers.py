@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 POSTGRES = "PostgreSQL"
 QUORATE = "Quorate"
+BASELINE = "Baseline"
 HOST = "127.0.0.1"
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 
@@ -42,14 +43,14 @@ def psql(port: int, script: str) -> str:
 
 
 class System:
-    def __init__(self, ports: str) -> None:
+    def __init__(self, ports: str, name: str = QUORATE) -> None:
         """For PostgreSQL, the ports after the first are standbys: they count for CPU time but get no clients."""
         if not re.fullmatch(r"[\d ]+", ports):
             raise Failure(f"ports are numbers with spaces between them, not '{ports}'")
         every_port = [int(port) for port in ports.split()]
         self.pids = {_listener(port) for port in every_port}
         self.is_quorate = QUORATE in psql(every_port[0], "select version()")
-        self.name = QUORATE if self.is_quorate else POSTGRES
+        self.name = name if self.is_quorate else POSTGRES
         self.ports = every_port if self.is_quorate else every_port[:1] * 3  # one for each client process
         self._node_ports = every_port if self.is_quorate else []
 

@@ -25,6 +25,7 @@ _chosen = [_one_of("WORKLOADS", word, ALL) for word in os.environ.get("WORKLOADS
 
 # Always in this order: the workloads that only read come before those that change their tables.
 WORKLOADS = [name for name in ALL if name in _chosen]
+RESTART_FOR = [_one_of("RESTART_FOR", word, ALL) for word in os.environ.get("RESTART_FOR", " ".join(ALL)).split()]
 LOAD = _one_of("LOAD", os.environ.get("LOAD") or "missing", ("missing", "always", "never"))
 ROUNDS = _number("ROUNDS", 5)
 SECONDS = _number("SECONDS_PER_RUN", 5)
