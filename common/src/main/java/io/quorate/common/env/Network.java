@@ -44,6 +44,11 @@ public interface Network {
     /// [RoundTrips] that the handler waited for are added to the caller's.
     <Q, R> CallResult<R> call(NodeId to, Service<Q, R> service, Q request, long timeoutNanos);
 
+    /// Whether calls run their handlers on the caller's thread, and so cost no round trip.
+    default boolean isDirect() {
+        return false;
+    }
+
     /// How every network waits for what comes of a call; null if nothing does in time.
     ///
     /// @param giveUp tells the other node of a cancel

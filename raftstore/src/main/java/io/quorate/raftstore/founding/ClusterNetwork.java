@@ -43,9 +43,14 @@ final class ClusterNetwork implements Network {
             NodeId to, Service<Q, R> service, Q request, long timeoutNanos) {
         if (!to.equals(self)) {
             calls.increment();
-            RoundTrips.add(1);
+            RoundTrips.add(outer.isDirect() ? 0 : 1);
         }
         return outer.call(to, own(service), request, timeoutNanos);
+    }
+
+    @Override
+    public boolean isDirect() {
+        return outer.isDirect();
     }
 
     @Override

@@ -72,6 +72,11 @@ public final class LocalHub {
         }
 
         @Override
+        public boolean isDirect() {
+            return true;
+        }
+
+        @Override
         public <M> void send(NodeId to, Topic<M> topic, M message) {
             Endpoint target = reach(this, to);
             if (target != null) {

@@ -105,6 +105,22 @@ final class MonitoringTest {
     }
 
     @Test
+    void nodesOfOneProcessRunTheirOwnStatementsAndCountOnlyRaftRounds() throws SQLException {
+        for (Connection gateway : List.of(first, second)) {
+            for (int run = 0; run < 20; run++) {
+                run(gateway, "UPDATE t SET v = v WHERE id = 1");
+            }
+            assertThat(run(gateway, "EXPLAIN ANALYZE UPDATE t SET v = v WHERE id = 1"))
+                    .contains("Round Trips: 1");
+            assertThat(
+                            run(
+                                    gateway,
+                                    "SELECT value FROM quorate_internal.metrics WHERE name = 'quorate_sql_forwarded_total'"))
+                    .containsExactly("0");
+        }
+    }
+
+    @Test
     void aPlanThatWouldPrintHugeIsCut() throws SQLException {
         String query = "SELECT id * 0 AS x FROM t";
         for (int depth = 0; depth < 32; depth++) {

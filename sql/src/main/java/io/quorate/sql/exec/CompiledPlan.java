@@ -26,6 +26,7 @@ public final class CompiledPlan {
     private final SchemaReads reads;
     private final Contention contention = new Contention();
     private final Forwardability forwardability;
+    private final GatewayRuns gatewayRuns;
 
     /// Constants that compilation folds count as the plan's memory, so compile right after planning.
     public CompiledPlan(PhysicalPlan physical) {
@@ -44,6 +45,7 @@ public final class CompiledPlan {
         this.physical = physical;
         this.forwardability = new Forwardability(physical);
         this.pointScan = PointQuery.scanOf(physical);
+        this.gatewayRuns = new GatewayRuns(physical, pointScan != null);
         this.evaluators = PlanCompiler.compile(List.of(physical.root()));
     }
 
@@ -67,6 +69,10 @@ public final class CompiledPlan {
 
     public Forwardability forwardability() {
         return forwardability;
+    }
+
+    public GatewayRuns gatewayRuns() {
+        return gatewayRuns;
     }
 
     /// Like [#forwardability] it changes, and affects no result.

@@ -5,12 +5,14 @@ import io.quorate.common.check.Check;
 import io.quorate.common.env.Cancellation;
 import io.quorate.common.env.Clock;
 import io.quorate.common.env.NodeId;
+import io.quorate.common.env.RoundTrips;
 import io.quorate.common.env.Shortcut;
 import io.quorate.common.error.QuorateException;
 import io.quorate.sql.catalog.Schema;
 import io.quorate.sql.ddl.lease.SchemaLeases;
 import io.quorate.sql.ddl.lease.SchemaPin;
 import io.quorate.sql.exec.CompiledPlan;
+import io.quorate.sql.exec.GatewayRuns;
 import io.quorate.sql.internal.pipeline.Pipeline;
 import io.quorate.sql.internal.pipeline.Pipeline.Upcoming;
 import io.quorate.sql.plan.PhysicalPlan;
@@ -90,6 +92,11 @@ public final class Forwarder implements TransactionListener {
 
     private @Nullable List<Values> lastValues;
 
+    /// Of the last statement, if it runs here to save CPU time and its round trips are not reported yet.
+    private @Nullable GatewayRuns measured;
+
+    private long roundTripsBefore;
+
     private record Ahead(String source, ForwardedResult result) {}
 
     /// @param hasOnePortal whether no other portal is open, which could read between the statements of a pipeline
@@ -140,6 +147,7 @@ public final class Forwarder implements TransactionListener {
             Schema schema,
             boolean standsAlone,
             PlanReport.@Nullable Format explain) {
+        endMeasurement();
         if (!node.isEnabled() || !session.settings().forStatements().forwards()) {
             return null;
         }
@@ -167,7 +175,7 @@ public final class Forwarder implements TransactionListener {
                     following.hasNext()
                             ? runAtOnce(invocation, plan, following, batch, schema)
                             : null;
-        } else if (explain == null && takesOneHopHere(plan) && !following.hasNext()) {
+        } else if (explain == null && !following.hasNext() && takesOneHopHere(plan)) {
             return null;
         } else {
             Candidate first = batch.check(invocation, plan);
@@ -195,15 +203,26 @@ public final class Forwarder implements TransactionListener {
                 : Collections.emptyIterator();
     }
 
-    /// A read of one key is a lighter request than a forwarded statement.
+    /// A read or lock of one key is a lighter request than a forwarded statement.
     private boolean takesOneHopHere(CompiledPlan plan) {
-        if (!plan.isPointQuery() || plan.physical().writes()) {
+        Transaction open = transactions.current();
+        boolean hasStarted = open != null && open.startedAt() != null;
+        if (plan.isPointQuery() && !plan.physical().writes()) {
+            return transactions.mayReadNewest() ? leases.wasConfirmedLately() : hasStarted;
+        }
+        if (!hasStarted || !plan.gatewayRuns().claim()) {
             return false;
         }
-        Transaction open = transactions.current();
-        return transactions.mayReadNewest()
-                ? leases.wasConfirmedLately()
-                : open != null && open.startedAt() != null;
+        measured = plan.gatewayRuns();
+        roundTripsBefore = RoundTrips.soFar();
+        return true;
+    }
+
+    private void endMeasurement() {
+        if (measured != null) {
+            measured.record(RoundTrips.soFar() - roundTripsBefore);
+            measured = null;
+        }
     }
 
     private @Nullable ForwardedResult runWhole(
@@ -377,6 +396,7 @@ public final class Forwarder implements TransactionListener {
 
     /// At a Sync, or the end of a simple query.
     public void endRequest() {
+        endMeasurement();
         if (lastPlan != null && lastValues == null) {
             lastValues = sequences.endJournal();
         }
@@ -390,6 +410,7 @@ public final class Forwarder implements TransactionListener {
 
     @Override
     public void beforeCommit() {
+        endMeasurement();
         Check.that(ahead.isEmpty(), "a pipeline runs the statements that it announced");
     }
 

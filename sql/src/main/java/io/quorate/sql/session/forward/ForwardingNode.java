@@ -40,7 +40,9 @@ public final class ForwardingNode {
     }
 
     boolean isEnabled() {
-        return leaves != null && env.clusterVersion() >= ForwardWire.CLUSTER_VERSION;
+        return leaves != null
+                && !env.network().isDirect()
+                && env.clusterVersion() >= ForwardWire.CLUSTER_VERSION;
     }
 
     Env env() {

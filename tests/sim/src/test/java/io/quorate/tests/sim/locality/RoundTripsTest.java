@@ -171,6 +171,31 @@ class RoundTripsTest {
         far.ask("DROP TABLE notes");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE customers SET balance = balance + 1 WHERE id = 3#, 0",
+        "DELETE FROM lines WHERE order_id = 8# AND line = 5, 0",
+        "'INSERT INTO lines VALUES (660, 1#, 1, 1)', 10",
+        "UPDATE customers SET email = 'new#' WHERE id = 3#, 10"
+    })
+    void aFrequentStatementStaysOnItsGatewayOnlyIfThatTakesOneHop(String statement, int ofLastTen) {
+        far.ask("BEGIN");
+        far.ask("UPDATE products SET price = 1 WHERE id = 1");
+        int runs = 64;
+        long forwarded = 0;
+        long slowRuns = 0;
+        for (int run = 0; run < runs; run++) {
+            long before = far.counter("quorate_sql_forwarded_total");
+            long roundTrips = far.roundTrips();
+            far.ask(statement.replace("#", "" + (10 + run)));
+            slowRuns += far.roundTrips() - roundTrips > 1 ? 1 : 0;
+            forwarded += run < runs - 10 ? 0 : far.counter("quorate_sql_forwarded_total") - before;
+        }
+        far.ask("ROLLBACK");
+        assertThat(forwarded).isEqualTo(ofLastTen);
+        assertThat(slowRuns).isLessThanOrEqualTo(2);
+    }
+
     @Test
     void aLateBatchOfALargeTransactionTakesOneHop() {
         far.ask("BEGIN");
